@@ -271,7 +271,7 @@ function pausedStatusOf(snapshot: Snapshot): Partial<ResourceStatus> {
 // What a person can do about a condition: one sentence for each reason.
 
 const sessionAdvice =
-  'Allow two minutes for frr-k8s to report a change (frrk8s.frrStatus.pollInterval). ' +
+  'Allow two minutes for frr-k8s to report a change. ' +
   'If it lasts, check the node, and address and ASN of the neighbors; ' +
   'then run on the node: kubectl -n NAMESPACE ' +
   "exec POD -c frr -- vtysh -c 'show bgp summary'.";

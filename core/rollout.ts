@@ -14,6 +14,9 @@ export const MAX_REPORT_DELAY_MS: number = MAX_RELOAD_MS + MAX_POLL_MS;
 /** The time that a neighbor gets to learn or forget the prefixes of a copy. */
 export const ROUTES_DELAY_MS: number = 15_000;
 
+/** Whether each neighbor has its own table. In a cloud, all are endpoints of one route server. */
+export const hasOwnTables = (config: BgpConfig | undefined): boolean => config?.aws === undefined;
+
 /** How far the administrator lets this edit go: past a stop, or also through the last path. */
 export type Consent = 'none' | 'continue' | 'last-path';
 

@@ -42,7 +42,7 @@ export function interruptedRoutes(
       address,
       cause:
         `${address} of ${egressIP} would have no BGP route ` +
-        `while the sessions of ${node} restart, for up to three minutes`,
+        `while the sessions of ${node} restart, usually for under a minute`,
       remedy: 'apply it at a time when traffic may be interrupted',
     }));
 }

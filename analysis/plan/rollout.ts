@@ -162,6 +162,6 @@ function layer3Cost(state: State, interrupted: readonly Path[]): Reset | undefin
   const networks = [...owners].flatMap((owner) => layer3NetworksOf(state, owner)).toSorted();
   if (networks.length === 0) return undefined;
   const pods = `its pods in the Layer3 network ${list(networks)}`;
-  const because = `while a router is changed, ${pods} have no route, for up to three minutes`;
+  const because = `while a router is changed, ${pods} have no route, usually for under a minute`;
   return { because, isCutOff: true };
 }

@@ -47,6 +47,8 @@ export interface FrrNeighbor {
   readonly prefixes: readonly string[];
   /** Everything that the session depends on, as text. */
   readonly settings: string;
+  /** The part of that which only a new session proves: the hold time and the password. */
+  readonly openingSettings: string;
 }
 
 export type BfdProfile = JsonObject & { readonly name: string };
@@ -77,17 +79,19 @@ function readRouter(router: unknown): FrrRouter {
 function readNeighbor(neighbor: JsonObject, localASN: number): FrrNeighbor {
   const address = textOf(neighbor['address']);
   const passwordSecret = textOf(property(neighbor, 'passwordSecret', 'name'));
+  const holdSeconds = holdSecondsOf(textOf(neighbor['holdTime'])) ?? DEFAULT_HOLD_SECONDS;
   return {
     address,
     peer: canonicalAddress(address) || textOf(neighbor['interface']),
     asn: integerOf(neighbor['asn']),
     isMultiHop: neighbor['ebgpMultiHop'] === true,
     connectTime: textOf(neighbor['connectTime']),
-    holdSeconds: holdSecondsOf(textOf(neighbor['holdTime'])) ?? DEFAULT_HOLD_SECONDS,
+    holdSeconds,
     hasBfd: Boolean(neighbor['bfdProfile']),
     passwordSecret,
     prefixes: listOf(property(neighbor, 'toAdvertise', 'allowed', 'prefixes')).map(textOf),
     settings: `${localASN} ${sessionOf({ ...neighbor, passwordSecret })}`,
+    openingSettings: `${holdSeconds} ${passwordSecret}`,
   };
 }
 

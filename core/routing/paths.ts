@@ -98,6 +98,16 @@ export const covers = (staying: readonly Path[], leaving: readonly Path[]): bool
       prefixes.values().every((prefix) => staying.some((path) => path.prefixes.has(prefix))),
   );
 
+/** Whether one neighbor keeps a session, and each network in its own table. */
+export function coversAt(
+  peer: string,
+  staying: readonly Path[],
+  leaving: readonly Path[],
+): boolean {
+  const isAtPeer = (path: Path): boolean => path.peer === peer;
+  return staying.some(isAtPeer) && covers(staying.filter(isAtPeer), leaving.filter(isAtPeer));
+}
+
 /** The paths that neither a drain nor a rollout takes away. */
 export const stayingPaths = (paths: readonly Path[]): readonly Path[] =>
   paths.filter(({ isDrained, isWithdrawn }) => !isDrained && !isWithdrawn);

@@ -16,23 +16,32 @@ export interface Moment {
 /** The last change of the session of one node with one neighbor. */
 interface Change extends Moment {
   readonly settings: string;
-  /** The node did not have this neighbor just before. */
+  readonly openingSettings: string;
+  /** FRR cannot still have this neighbor with earlier settings. */
   readonly isAddition: boolean;
   /** A report from before this sequence has outlasted the end of its session. */
   readonly closedSequence: number;
   /** Since then no FRRConfiguration has the session. */
   ended?: Moment;
+  /** frr-k8s has deleted its report since that end. */
+  isClosed?: boolean;
 }
 
 interface History {
   readonly uid: string;
   readonly node: string;
+  /** This is the address of its neighbor, or '' in another VRF. */
+  readonly peer: string;
+  wasUp?: boolean;
   /** When its node or FRR came back, if no report has followed. */
   returnedMs?: number | undefined;
   readonly first: Moment;
   /** Since when it is established; undefined = it is not. */
   up: Moment | undefined;
 }
+
+const hasEndedInFrr = ({ ended, isClosed }: Change, { atMs }: Moment): boolean =>
+  ended !== undefined && (isClosed === true || atMs - ended.atMs >= MAX_RELOAD_MS);
 
 export class Reports {
   /** By the name of the node, then by the address of the neighbor. */
@@ -57,27 +66,29 @@ export class Reports {
     if (neighbors.length === 0 && !this.#changes.has(node)) return;
     const changes = this.#changes.get(node) ?? new Map<string, Change>();
     this.#changes.set(node, changes);
-    const configured = new Map(neighbors.map(({ peer, settings }) => [peer, settings]));
+    const configured = new Map(neighbors.map((neighbor) => [neighbor.peer, neighbor]));
     for (const [peer, change] of changes) if (!configured.has(peer)) change.ended ??= moment;
-    for (const [peer, settings] of configured) {
+    for (const [peer, { settings, openingSettings }] of configured) {
       const last = changes.get(peer);
       const ended = last?.ended;
       const isSame = last?.settings === settings;
       if (isSame && ended === undefined) continue;
-      const isAddition = last === undefined ? knowsPast : ended !== undefined;
+      const isAddition = last === undefined ? knowsPast : hasEndedInFrr(last, moment);
       const wasLongClosed = ended !== undefined && moment.atMs - ended.atMs >= MAX_REPORT_DELAY_MS;
       const closedSequence = wasLongClosed && !isSame ? ended.sequence : 0;
-      changes.set(peer, { ...moment, settings, isAddition, closedSequence });
+      changes.set(peer, { ...moment, settings, openingSettings, isAddition, closedSequence });
     }
   }
 
-  observeSession({ name, uid, node, bgpStatus }: Session, moment: Moment): void {
+  observeSession({ name, uid, node, bgpStatus, ...session }: Session, moment: Moment): void {
+    const peer = session.vrf === '' ? session.peer : '';
     const known = this.#histories.get(name);
     const history: History =
-      known?.uid === uid ? known : { uid, node, first: moment, up: undefined };
+      known?.uid === uid ? known : { uid, node, peer, first: moment, up: undefined };
     this.#histories.set(name, history);
     history.returnedMs = undefined;
     history.up = bgpStatus === 'Established' ? (history.up ?? moment) : undefined;
+    history.wasUp ||= history.up !== undefined;
   }
 
   /** The first event after a restart does not tell which replacements it has stopped. */
@@ -124,7 +135,23 @@ export class Reports {
       .some((history) => history.node === node && history.returnedMs !== undefined);
   }
 
+  /** Whether the neighbor has had a session, and has none now. So its address is no typo. */
+  hasGoneDown(peer: string): boolean {
+    const own = [...this.#histories.values()].filter((history) => history.peer === peer);
+    return own.some(({ wasUp }) => wasUp) && own.every(({ up }) => up === undefined);
+  }
+
+  /** Whether the session has come up since its last change, most likely with the new settings. */
+  hasComeUp(node: string, peer: string, session: string): boolean {
+    const changeSequence = this.#changes.get(node)?.get(peer)?.sequence ?? Infinity;
+    const { first, up } = this.#histories.get(session) ?? {};
+    return up !== undefined && up !== first && up.sequence > changeSequence;
+  }
+
   forgetSession(name: string): void {
+    const history = this.#histories.get(name);
+    const change = history && this.#changes.get(history.node)?.get(history.peer);
+    if (change?.ended !== undefined) change.isClosed = true;
     this.#histories.delete(name);
   }
 
@@ -144,10 +171,10 @@ export class Reports {
     return Math.max(startedMs, ...changes.map(({ atMs }) => atMs), ...returns);
   }
 
-  /** When the node lost a session with this neighbor that had other settings; 0 = it had none. */
-  endedMs(node: string, { peer, settings }: FrrNeighbor): number {
+  /** When the node lost a session that was opened with other settings; 0 = it had none. */
+  endedMs(node: string, { peer, openingSettings }: FrrNeighbor): number {
     const change = this.#changes.get(node)?.get(peer);
-    return change?.settings === settings ? 0 : (change?.ended?.atMs ?? 0);
+    return change?.openingSettings === openingSettings ? 0 : (change?.ended?.atMs ?? 0);
   }
 
   /** From when the report counts. If nothing reports sessions, only the reload does. */

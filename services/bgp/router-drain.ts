@@ -1,4 +1,5 @@
 /** Which drained routers leave the path of the Layer2 networks, and how far that has come. */
+import { hasOwnTables } from '../../core/rollout.ts';
 import { shapeOf } from '../../core/routing/networks.ts';
 import { hostOf, matches, selectorOf } from '../../core/routing/node-choice.ts';
 import {
@@ -7,8 +8,16 @@ import {
   ownCopies,
   ownFrrConfigurations,
 } from '../../core/routing/ownership.ts';
-import { hostsInTurn } from '../../core/routing/turn-labels.ts';
-import { covers, hasSession, type Path, pathsOf, reportedPaths } from '../../core/routing/paths.ts';
+import { hadNeighbor, hostsInTurn, turnsOn } from '../../core/routing/turn-labels.ts';
+import {
+  covers,
+  coversAt,
+  hasSession,
+  type Path,
+  pathsOf,
+  readyNodes,
+  reportedPaths,
+} from '../../core/routing/paths.ts';
 import type { DesiredObject } from './desired/object.ts';
 import type { State } from './state.ts';
 import { networkSelectorsOf } from './taken-subnets.ts';
@@ -40,6 +49,7 @@ function spareRouters(state: State, isReliable: (path: Path) => boolean): Readon
   const reported = Map.groupBy(reportedPaths(state), ({ node }) => node);
   const hasLeft = (node: string): boolean =>
     reported.get(node)?.some((path) => isExcluded(state, path)) === true;
+  const served = servedNeighbors(state);
   const spare = new Set<string>();
   // Those that have left go first, so that the router which stays is one that has routes.
   const drained = [...state.drained].toSorted();
@@ -47,9 +57,23 @@ function spareRouters(state: State, isReliable: (path: Path) => boolean): Readon
     const others = working.filter((path) => path.node !== node && !spare.has(path.node));
     const staying = hasLeft(node) ? others : others.filter(isReliable);
     // A node without a reported session may have one, because reports are late.
-    if (staying.length > 0 && covers(staying, reported.get(node) ?? [])) spare.add(node);
+    const own = reported.get(node) ?? [];
+    const isNeeded = own.some(({ peer }) => served.has(peer) && !coversAt(peer, staying, own));
+    if (staying.length > 0 && covers(staying, own) && !isNeeded) spare.add(node);
   }
   return spare;
+}
+
+/** These neighbors have a router that is not drained, if only one that is in its turn. */
+function servedNeighbors(state: State): ReadonlySet<string> {
+  if (!hasOwnTables(state.config)) return new Set();
+  const inService = readyNodes(state).difference(state.drained);
+  const hosts = new Set(inService.values().map((node) => hostOf(state, node)));
+  const turns = ownFrrConfigurations(state).flatMap((object) => [...turnsOn(state, object)]);
+  const isAwaited = (peer: string): boolean =>
+    turns.some(([host, turn]) => hosts.has(host) && hadNeighbor(turn, peer));
+  const paths = pathsOf(state).filter(({ node, peer }) => inService.has(node) || isAwaited(peer));
+  return new Set(paths.map(({ peer }) => peer));
 }
 
 const isExcluded = (state: State, { source, node }: Path): boolean =>

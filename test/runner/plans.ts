@@ -126,7 +126,7 @@ const more: Plan = {
   hasChecks: false,
   patterns: [
     'simulator/{mutants,fuzz,twins}/**',
-    'simulator/sample.test.ts',
+    'simulator/{sample,neighbors}.test.ts',
     ...longSearches,
     ...endToEnd,
     '{chart,servers/dev,attack,contract}/**',

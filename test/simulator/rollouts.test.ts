@@ -17,6 +17,7 @@ describe('edits and drains of a routed network, in simulations', function () {
         (kind) => `all routers were current with ${kind} neighbors`,
       ),
       'plan announced the loss of the only path',
+      'a neighbor kept one of two routes',
       'a mistake stopped a rollout',
       'a drain held a rollout',
       'a zone got its session back',

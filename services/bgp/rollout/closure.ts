@@ -1,7 +1,7 @@
 /**
  * frr-k8s joins changes that follow each other, and FRR keeps a session open through new timers.
- * So a node gets other settings only when its old sessions have ended. Each later report is then
- * about the new settings.
+ * So a node gets another hold time or password only when its old sessions have ended. For other
+ * settings, only its copies must be gone.
  */
 import { MAX_RELOAD_MS, MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
@@ -19,20 +19,12 @@ export function beginClosure(scene: Scene, node: string, left: Draft): void {
   if (isCurrent) scene.times.note(reportedWait(node, left));
 }
 
-/**
- * A node that has lost its sessions in its turn has nothing to close, so an undo is quick. One may
- * have opened since the last poll, so the hold time and the password must stay the same.
- */
-function hasNothingToClose(scene: Scene, node: string, left: Draft, nextSpec: string): boolean {
-  const reports = scene.reportsOf(node, left);
-  if (reports.length === 0 || !scene.turnOf(node)?.families.length) return false;
-  if (reports.some(({ bgpStatus }) => bgpStatus === 'Established')) return false;
+function needsNewSessions(left: Draft, nextSpec: string): boolean {
   const neighbors = [left.spec, nextSpec].flatMap((spec) => parseFrrSpec(spec).neighbors);
-  const lasting = neighbors.map((one) => `${one.holdSeconds} ${one.passwordSecret}`);
-  return new Set(lasting).size === 1;
+  return new Set(neighbors.map(({ openingSettings }) => openingSettings)).size > 1;
 }
 
-/** Whether no session of an object that the node has left can survive into the next spec. */
+/** Whether nothing of an object that the node has left stands in the way of the next spec. */
 export function hasClosed(scene: Scene, node: string, left: Draft, nextSpec: string): boolean {
   const { state, times } = scene;
   const hasMovedOn = scene.objectsOf(node).some((other) => other.conflictsWith(left));
@@ -42,7 +34,9 @@ export function hasClosed(scene: Scene, node: string, left: Draft, nextSpec: str
   const hasRestarted = left.observedNodes.has(node) && scene.reportsOf(node, left).length === 0;
   if (wasReported && !hasRestarted) times.note(reportedWait(node, left));
   if (left.servedNodes.has(node) || !left.observedTurns.has(scene.hostOf(node))) return false;
-  if (hasNothingToClose(scene, node, left, nextSpec)) return true;
+  if (!needsNewSessions(left, nextSpec)) return true;
+  // A stopped router has no session with those settings, and its neighbors wait for a route.
+  if (scene.isInFallback(node)) return true;
   const wait = `closed/${left.name}/${node}`;
   if (!scene.ready.has(node)) return times.isOver(wait, MAX_RELOAD_MS);
   // `Reports` does not count a report that has outlasted this, so the rollout stops then.

@@ -1,5 +1,6 @@
 /** Says where a rollout stands, and what an administrator can do if it does not go on. */
 import { editOf, waysOut } from '../../../core/rollout.ts';
+import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { list } from '../../../core/sentences.ts';
 import { type ConditionResult, failed, inProgress } from '../conditions/condition.ts';
 import { passwordAdvice } from './passwords.ts';
@@ -35,13 +36,13 @@ export function rolloutCondition(scene: Scene, rollout: Rollout): ConditionResul
   if (worst === undefined) return move;
   if (worst.state === 'Blocked')
     return failed(TYPE, 'RolloutBlocked', `the edit is not applied: ${worst.because}`);
-  const advice = passwordAdvice(scene, worst.node);
-  const password = advice === undefined ? '' : `; ${advice}`;
+  const advice = clauses([asnAdvice(scene, worst.node), passwordAdvice(scene, worst.node)]);
   if (worst.state === 'Stopped') {
     const covers = [...rollout.outdated.values()];
     const isLastPath = covers.length > 0 && covers.every((cover) => cover === 'none');
     const cause = `${worst.node} ${worst.because}; see FRRNodeState ${worst.node} and the neighbor`;
-    const message = `the rollout is stopped: ${cause}${password}; ${waysOut(config, isLastPath)}`;
+    const harm = clauses([harmOf(worst)]);
+    const message = `the rollout is stopped: ${cause}${advice}${harm}; ${waysOut(config, isLastPath)}`;
     return failed(TYPE, 'RolloutStopped', message);
   }
   if (worst.state === 'Held') {
@@ -51,9 +52,22 @@ export function rolloutCondition(scene: Scene, rollout: Rollout): ConditionResul
     return failed(TYPE, 'RolloutHeld', message);
   }
   const steps = list(routers.map(describe), MAX_NAMED);
-  const need = worst.state === 'Verifying' ? password : '';
+  const need = worst.state === 'Verifying' ? advice : '';
   return inProgress(TYPE, 'ReplacingSessions', `router by router: ${steps}${need}`);
 }
+
+const clauses = (texts: readonly (string | undefined)[]): string =>
+  texts.map((text) => (text === undefined ? '' : `; ${text}`)).join('');
+
+function asnAdvice(scene: Scene, node: string): string | undefined {
+  const { localASN, aws } = scene.config;
+  const routers = scene.originsOf(node).flatMap(({ spec }) => parseFrrSpec(spec).routers);
+  if (aws !== undefined || routers.every(({ asn }) => asn === localASN)) return undefined;
+  return `the neighbors of ${node} must now expect the ASN ${localASN} from this node`;
+}
+
+const harmOf = ({ node, lacks }: Router): string | undefined =>
+  lacks && `meanwhile the pods on ${node} lose the clients that only these BGP sessions reach`;
 
 const describe = ({ node, state, because }: Router): string =>
   because === undefined ? `${node} is ${state}` : `${node} is ${state} (${because})`;

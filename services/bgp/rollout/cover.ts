@@ -1,6 +1,7 @@
 /** Whether the other routers carry the networks while one is without its sessions. */
 import { MAX_RELOAD_MS } from '../../../core/rollout.ts';
-import { covers, type Path, stayingPaths } from '../../../core/routing/paths.ts';
+import { covers, coversAt, type Path, stayingPaths } from '../../../core/routing/paths.ts';
+import { sharedNeighbors } from './neighbors.ts';
 import { familiesOf, type Scene } from './scene.ts';
 
 /**
@@ -38,12 +39,16 @@ export function coverOf(scene: Scene, node: string): Cover {
   const needed = own.filter(({ family, prefixes }) => prefixes.size > 0 || shared.has(family));
   // Its own reports and copies may be late, so the others also need what it is about to have.
   const awaited = scene.isRecent(node) ? [...familiesOf(scene.objectsOf(node))] : [];
+  const neighbors = sharedNeighbors(scene, node);
   const suffices = (paths: readonly Path[]): boolean =>
     paths.length > 0 &&
     covers(paths, needed) &&
+    neighbors.every((peer) => coversAt(peer, paths, own)) &&
     awaited.every((one) => !shared.has(one) || paths.some(({ family }) => family === one));
   const others = stayingPaths(workingPaths(scene)).filter((path) => path.node !== node);
-  const atRest = others.filter((path) => scene.turnOf(path.node) === undefined);
+  // Two stopped routers that each have a neighbor left must not wait for each other in an undo.
+  const mayBeInTurn = scene.turnOf(node) !== undefined && scene.config.aws === undefined;
+  const atRest = others.filter((path) => mayBeInTurn || scene.turnOf(path.node) === undefined);
   if (suffices(atRest.filter((path) => isConfirmed(scene, path)))) return 'confirmed';
   if (suffices(others)) return 'reported';
   const routers = scene.drafts.flatMap(({ nodes }) => [...nodes]);

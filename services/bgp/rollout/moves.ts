@@ -2,12 +2,13 @@
  * A session that the config no longer has needs no turn. It stays beside the new sessions until
  * those carry its routes, because a new neighbor or a new node may not work.
  */
-import { MAX_RELOAD_MS } from '../../../core/rollout.ts';
+import { hasOwnTables, MAX_RELOAD_MS } from '../../../core/rollout.ts';
 import { nodesOf } from '../../../core/routing/node-choice.ts';
-import { covers, type Path, stayingPaths } from '../../../core/routing/paths.ts';
+import { covers, coversAt, type Path, stayingPaths } from '../../../core/routing/paths.ts';
 import { coverOf, isConfirmed, workingPaths } from './cover.ts';
 import type { Draft } from './draft.ts';
-import { familiesOf, type Scene } from './scene.ts';
+import { replacements } from './neighbors.ts';
+import { familiesOf, peersIn, type Scene } from './scene.ts';
 import { outdatedObjects, type Target, targetsOf } from './targets.ts';
 
 /** Says why the sessions with these neighbors must stay, however well the new ones work. */
@@ -66,7 +67,7 @@ export class Moves {
     const scene = this.#scene;
     if (scene.objectsLeftBy(node).length === 0 || scene.pathsOf(node).length > 0) return false;
     const needsTurn = outdatedObjects(scene, this.#targets, node).includes(draft);
-    if (needsTurn) return false;
+    if (needsTurn || scene.isInFallback(node)) return false;
     // The sessions of a detour never worked, so only a late report is worth waiting for.
     if (!scene.isRecent(node) && whyMoveIsHeld(scene, draft.peers) === undefined) return true;
     return coverOf(scene, node) === 'confirmed' || this.#mayEnd(draft, node, draft.peers);
@@ -111,6 +112,7 @@ export class Moves {
     const confirmed = this.#wanted
       .filter((path) => isConfirmed(scene, path))
       .filter((path) => !needsManualCheck(scene) || lost.every((old) => isAsOld(path, old)));
+    if (!this.#keepsNeighbors(lost, confirmed, keptPeers)) return false;
     const wantedFamilies = familiesOf(this.#targets);
     const awaited = losesNeighbor ? familiesOf([draft]).intersection(wantedFamilies) : [];
     if (![...awaited].every((one) => confirmed.some(({ family }) => family === one))) return false;
@@ -123,6 +125,28 @@ export class Moves {
     return lost
       .filter(({ family, prefixes }) => prefixes.size > 0 || wantedFamilies.has(family))
       .every((path) => covers(ownFamilies.has(path.family) ? ownPaths : standIns, [path]));
+  }
+
+  /** A neighbor that stays keeps its routes, and one that is replaced waits for the new ones. */
+  #keepsNeighbors(
+    lost: readonly Path[],
+    confirmed: readonly Path[],
+    kept: ReadonlySet<string>,
+  ): boolean {
+    const scene = this.#scene;
+    if (!hasOwnTables(scene.config)) return true;
+    const staying = peersIn(this.#targets.filter(({ nodes }) => nodes.size > 0));
+    const areNewOnesUp = replacements(scene, kept).every((peer) => coversAt(peer, confirmed, []));
+    return lost
+      .filter(
+        ({ node, prefixes, ownPrefixes }) =>
+          scene.ready.has(node) && prefixes.size + ownPrefixes.length > 0,
+      )
+      .every((path) =>
+        staying.has(path.peer)
+          ? coversAt(path.peer, stayingPaths(confirmed), [path])
+          : areNewOnesUp,
+      );
   }
 }
 

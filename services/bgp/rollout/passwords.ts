@@ -30,15 +30,11 @@ export function adoptedPassword(
   return secret && `the adopted sessions of ${node} use the Secret ${secret}; ${remedy}`;
 }
 
-/** Says what the sessions of a node in its turn need; undefined = no password is involved. */
+/** Says what the neighbors of a node in its turn must change; undefined = the password stays. */
 export function passwordAdvice(scene: Scene, node: string): string | undefined {
+  if (!changesPassword(scene, scene.originsOf(node))) return undefined;
   const { passwordSecret } = scene.config;
-  const neighbors = `the neighbors of ${node} must now have`;
-  if (passwordSecret) {
-    const secret = `${scene.state.frrNamespace}/${passwordSecret}`;
-    return `${neighbors} the password of the Secret ${secret} for this node`;
-  }
-  return changesPassword(scene, scene.drafts)
-    ? `${neighbors} no password for this node`
-    : undefined;
+  const secret = `${scene.state.frrNamespace}/${passwordSecret}`;
+  const password = passwordSecret ? `the password of the Secret ${secret}` : 'no password';
+  return `the neighbors of ${node} must now have ${password} for this node`;
 }

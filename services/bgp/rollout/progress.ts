@@ -2,10 +2,12 @@
 import { editOf, MAX_REPORT_DELAY_MS, ROUTES_DELAY_MS } from '../../../core/rollout.ts';
 import type { Path } from '../../../core/routing/paths.ts';
 import type { Turn } from '../../../core/routing/turn-labels.ts';
+import { list } from '../../../core/sentences.ts';
 import { mayJoin } from './closure.ts';
 import { hasLostCover, isConfirmed, workingPaths } from './cover.ts';
 import type { Draft } from './draft.ts';
-import { familiesOf, type Scene } from './scene.ts';
+import { isDownForAll, owedNeighbors } from './neighbors.ts';
+import { familiesOf, peersIn, type Scene } from './scene.ts';
 import { outdatedObjects, type Target, targetsOf } from './targets.ts';
 
 /** The states of a router, from the worst to the best. docs/reference/bgp.md explains them. */
@@ -24,12 +26,21 @@ export interface Progress {
   readonly because?: string;
   /** The node was lost before it could prove or refute the edit, so another one may try. */
   readonly isInconclusive?: boolean;
+  /** The node is stopped, because the new settings give it no session with these neighbors. */
+  readonly lacks?: readonly string[];
 }
 
 /** The closure and a reload take less than this. */
 const MAX_CHANGE_MS: number = 300_000;
+/** Other routers notice a dead neighbor within the default hold time, and report it at a poll. */
+const MAX_NOTICE_MS: number = 300_000;
 /** A router that is lost during a rollout has this long to return or to be replaced. */
 export const REPLACEMENT_MS: number = 600_000;
+
+export const inFallback: Progress = {
+  state: 'Stopped',
+  because: 'has not got its sessions back with the new settings, and steps in with the old ones',
+};
 
 const failedWait = (scene: Scene, node: string): string =>
   `failed/${scene.hostOf(node)}/${editOf(scene.config)}`;
@@ -39,7 +50,9 @@ export const uncoveredWait = (node: string): string => `uncovered/${node}`;
 /** Puts the node back into the objects that it has left and has no replacement for. */
 export function takeBack(scene: Scene, node: string): void {
   if (!scene.state.nodes.has(node)) return;
-  for (const left of scene.objectsLeftBy(node)) {
+  const origins = scene.originsOf(node);
+  const others = scene.isInFallback(node) ? [] : scene.objectsLeftBy(node);
+  for (const left of new Set([...origins, ...others])) {
     const isReplaced = scene.objectsOf(node).some(({ peers }) => !peers.isDisjointFrom(left.peers));
     if (!isReplaced && mayJoin(scene, node, left)) left.nodes.add(node);
   }
@@ -60,7 +73,8 @@ export function mustReturn(scene: Scene, node: string, left: readonly Draft[]): 
 export function takeBackUncovered(scene: Scene): void {
   for (const node of scene.nodesInTurn) {
     if (scene.times.has(uncoveredWait(node))) scene.times.note(uncoveredWait(node));
-    if (mustReturn(scene, node, scene.objectsLeftBy(node))) takeBack(scene, node);
+    if (scene.isInFallback(node) || mustReturn(scene, node, scene.objectsLeftBy(node)))
+      takeBack(scene, node);
   }
 }
 
@@ -78,7 +92,8 @@ export function joinDestinations(scene: Scene, targets: readonly Target[]): void
   for (const { nodes, destination } of targets) {
     if (destination === undefined) continue;
     for (const node of nodes.difference(destination.nodes))
-      if (mayJoin(scene, node, destination)) destination.nodes.add(node);
+      if (!scene.isInFallback(node) && mayJoin(scene, node, destination))
+        destination.nodes.add(node);
   }
 }
 
@@ -130,6 +145,7 @@ function progressOf(
       ? lost(scene, node, own.length > 0)
       : undefined;
   if (own.length === 0) return turn.edit === editOf(scene.config) ? asLost() : undefined;
+  if (scene.isInFallback(node)) return inFallback;
   const outdated = outdatedObjects(scene, targets, node);
   const objects = outdated.length > 0 ? outdated : own.map(({ destination }) => destination);
   const isIn = (draft: Draft | undefined): draft is Draft =>
@@ -142,7 +158,7 @@ function progressOf(
       ? { state: 'Blocked', because: `the peers of ${node} cannot be replaced: ${peers.because}` }
       : { state: 'Changing', because: 'its peers are being replaced' };
   if (turn.families.length === 0) return undefined;
-  const progress = verification(scene, node, turn, objects);
+  const progress = verification(scene, node, turn, objects, isOnTrial);
   // A node that has returned, or that a second edit has outdated, says nothing about the edit.
   if (outdated.length > 0) return progress && { state: 'Queued' };
   if (progress?.state === 'Stopped' && scene.consent === 'none')
@@ -180,25 +196,47 @@ function verification(
   node: string,
   turn: Turn,
   objects: readonly Draft[],
+  isOnTrial: boolean,
 ): Progress | undefined {
   const { state, times, config } = scene;
   const wait = `joined/${node}`;
   const isOverdue = times.isOver(wait, MAX_REPORT_DELAY_MS);
   // In a cloud, an earlier report may be about a peer that has been replaced since.
   const earliestMs = config.aws === undefined || isOverdue ? 0 : times.sinceMs(wait);
+  // A likely sign is enough where no further turn rests on it, as after an undo.
+  const isLikely = ({ peer, session }: Path): boolean =>
+    !isOnTrial && config.aws === undefined && state.reports.hasComeUp(node, peer, session);
   const reported = scene
     .pathsOf(node)
     .filter(({ source }) => objects.some(({ name }) => name === source))
+    .map((path) => (isLikely(path) ? { ...path, confirmedMs: 0 } : path))
     .filter(({ confirmedMs }) => confirmedMs >= earliestMs && state.hasReached(confirmedMs));
   const needed = new Set(turn.families).intersection(familiesOf(objects));
+  // A neighbor that reboots long after a stop must not let the mistake through.
+  const isStopFinal = state.nowMs - times.sinceMs(failedWait(scene, node)) > MAX_NOTICE_MS;
+  const owed = owedNeighbors(scene, node, objects).filter(
+    (peer) => isStopFinal || !isDownForAll(scene, node, peer),
+  );
   const suffices = (paths: readonly Path[]): boolean =>
-    paths.length > 0 && needed.isSubsetOf(new Set(paths.map(({ family }) => family)));
+    paths.length > 0 &&
+    needed.isSubsetOf(new Set(paths.map(({ family }) => family))) &&
+    owed.every((peer) => paths.some((path) => path.peer === peer));
   if (!suffices(reported))
     return isOverdue && !scene.isRecent(node)
-      ? { state: 'Stopped', because: 'has not got its sessions back with the new settings' }
+      ? stopped(objects, reported)
       : { state: 'Verifying', because: 'frr-k8s may need three minutes to report its sessions' };
   const carries = (path: Path): boolean =>
     isConfirmed(scene, path) && state.hasReached(path.confirmedMs + ROUTES_DELAY_MS);
   if (suffices(reported.filter(carries))) return undefined;
   return { state: 'Settling', because: 'its routes return' };
+}
+
+function stopped(objects: readonly Draft[], reported: readonly Path[]): Progress {
+  const working = new Set(reported.map(({ peer }) => peer));
+  const lacks = [...peersIn(objects).difference(working)];
+  const because =
+    working.size === 0
+      ? 'has not got its sessions back with the new settings'
+      : `has got no session to ${list(lacks)} with the new settings`;
+  return { state: 'Stopped', because, lacks };
 }

@@ -3,6 +3,7 @@ import { successorOf } from '../desired/running.ts';
 import { type Group, namesOf } from '../desired/zones.ts';
 import { type Cover, coverOf } from './cover.ts';
 import type { Draft } from './draft.ts';
+import { reviewFallbacks } from './fallback.ts';
 import { Moves } from './moves.ts';
 import {
   cancelConflictingJoins,
@@ -12,7 +13,7 @@ import {
   takeBackUncovered,
 } from './progress.ts';
 import type { Scene } from './scene.ts';
-import { type Target, targetOf } from './targets.ts';
+import { keepOldSettings, type Target, targetOf } from './targets.ts';
 import { outdatedRouters, Turns } from './turns.ts';
 
 export interface Rollout {
@@ -34,6 +35,7 @@ export function advanceRollout(scene: Scene, groups: readonly Group[]): Rollout 
     .filter(([, home]) => !scene.kept.has(home))
     .map(([group, home]) => targetOf(scene, group, home));
   joinDestinations(scene, targets);
+  for (const target of targets) keepOldSettings(scene, target);
   const routers = outdatedRouters(scene, targets);
   const outdated = new Map(routers.map(({ node }) => [node, coverOf(scene, node)]));
   const progress = endTurns(scene, targets, routers.length > 0);
@@ -41,6 +43,7 @@ export function advanceRollout(scene: Scene, groups: readonly Group[]): Rollout 
     const turns = new Turns(scene, targets, progress);
     for (const router of routers) turns.offerTo(router);
   }
+  reviewFallbacks(scene, targets, progress);
   const moves = new Moves(scene, targets);
   const moving = new Set<string>();
   for (const draft of scene.drafts)

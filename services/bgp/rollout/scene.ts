@@ -4,7 +4,7 @@ import { isDrainedName } from '../../../core/copies.ts';
 import type { PeerReplacement } from '../../../core/events/aws.ts';
 import type { BgpConfig, Session } from '../../../core/events/bgp.ts';
 import { byName } from '../../../core/names.ts';
-import { type Consent, consentOf, MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
+import { type Consent, consentOf, editOf, MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
 import { hostOf } from '../../../core/routing/node-choice.ts';
 import { decidedOn, forWholeZone, ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import { type Path, readyNodes, reportedPaths } from '../../../core/routing/paths.ts';
@@ -83,6 +83,39 @@ export class Scene {
     return this.drafts.find(({ turns }) => turns.has(host))?.turns.get(host);
   }
 
+  /** Returns the objects with the settings that the node had before its turn. */
+  originsOf(node: string): readonly Draft[] {
+    const host = this.hostOf(node);
+    return this.drafts.filter(({ turns }) => turns.has(host) && turns.get(host)?.role !== 'tried');
+  }
+
+  /** Whether the node was stopped by the present edit, and steps in with its old settings. */
+  isInFallback(node: string): boolean {
+    const host = this.hostOf(node);
+    const turns = this.drafts.map((draft) => draft.turns.get(host));
+    const fallback = turns.find((turn) => turn?.role === 'fallback');
+    return (
+      fallback !== undefined && fallback.edit === editOf(this.config) && this.consent === 'none'
+    );
+  }
+
+  /** Returns the other nodes that have one of these objects, or have left it in their turn. */
+  partnersOf(node: string, objects: readonly Draft[] = this.drafts): readonly string[] {
+    const absent = this.nodesInTurn.filter((other) =>
+      objects.some(({ turns }) => turns.has(this.hostOf(other))),
+    );
+    const routers = new Set([...objects.flatMap(({ nodes }) => [...nodes]), ...absent]);
+    return [...routers].filter((other) => other !== node);
+  }
+
+  objectsWith(peer: string): readonly Draft[] {
+    return this.drafts.filter(({ peers }) => peers.has(peer));
+  }
+
+  reaches(node: string, peer: string): boolean {
+    return this.pathsOf(node).some((path) => path.peer === peer);
+  }
+
   pathsOf(node: string): readonly Path[] {
     return this.#pathsByNode.get(node) ?? [];
   }
@@ -109,6 +142,9 @@ export class Scene {
     return this.state.neighbors?.replacements?.nodes.find((one) => one.node === node);
   }
 }
+
+export const peersIn = (objects: readonly Pick<Draft, 'peers'>[]): ReadonlySet<string> =>
+  new Set(objects.flatMap(({ peers }) => [...peers]));
 
 export const familiesOf = (objects: readonly Pick<Draft, 'peers'>[]): ReadonlySet<number> =>
   new Set(objects.flatMap(({ peers }) => [...peers].map(familyOf)));

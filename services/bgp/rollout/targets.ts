@@ -5,7 +5,7 @@
 import type { Neighbor } from '../../../core/events/bgp.ts';
 import { hashOf } from '../../../core/names.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
-import { nodesOf, withSessionsClosed } from '../../../core/routing/node-choice.ts';
+import { nodesOf, withoutClosure, withSessionsClosed } from '../../../core/routing/node-choice.ts';
 import { ownershipOf } from '../../../core/routing/ownership.ts';
 import { frrSpecOf } from '../desired/frr-spec.ts';
 import { type Group, isTakenOver, TEMPORARY_PREFIX, withoutDuplicates } from '../desired/zones.ts';
@@ -35,13 +35,34 @@ export function targetOf(scene: Scene, group: Group, home: string): Target {
     return frrSpecOf(config, { ...of, neighbors }, takenOver);
   };
   const settings = specWith([], { ...group, matchLabels: {}, hosts: [] });
-  const temporary = `${TEMPORARY_PREFIX}${hashOf(settings).toString(16)}.${home}`;
+  const temporary = temporaryName(home, settings);
   const destination = isForeign(scene, home)
     ? undefined
     : (claim(scene, home, specWith) ?? claim(scene, temporary, specWith));
   const spec = specWith([]);
   const nodes = new Set(nodesOf(state, group));
   return { group, home, spec, peers: peersOf(spec), nodes, destination };
+}
+
+const temporaryName = (home: string, settings: string): string =>
+  `${TEMPORARY_PREFIX}${hashOf(settings).toString(16)}.${home}`;
+
+/**
+ * A home gets new settings when its last node has left. A temporary object without nodes then keeps
+ * the old ones until the turn is over, so that a stopped router can fall back on them.
+ */
+export function keepOldSettings(scene: Scene, { home, destination }: Target): void {
+  const old = destination?.observed;
+  if (destination?.name !== home || old === undefined || !destination.conflictsWith(old)) return;
+  const spec = withoutClosure(old.spec);
+  const name = temporaryName(home, spec);
+  for (const [host, turn] of destination.turns) {
+    if (turn.role === 'tried') continue;
+    destination.turns.set(host, { ...turn, role: 'tried' });
+    if (turn.families.length === 0 || isForeign(scene, name)) continue;
+    const keeper = scene.draftNamed(name) ?? create(scene, name, spec);
+    keeper.turns.set(host, turn);
+  }
 }
 
 export const isForeign = ({ state }: Scene, name: string): boolean =>

@@ -1,11 +1,19 @@
 /** Whose turn begins: one node proves an edit, and batches follow. */
-import { editOf, MAX_RELOAD_MS } from '../../../core/rollout.ts';
+import { editOf, hasOwnTables, MAX_RELOAD_MS } from '../../../core/rollout.ts';
+import { neighborCodes } from '../../../core/routing/turn-labels.ts';
 import { beginClosure } from './closure.ts';
 import { coverOf, hasLostCover } from './cover.ts';
 import type { Draft } from './draft.ts';
 import { obstacleOf, replacesPeers } from './obstacles.ts';
 import { changesPassword } from './passwords.ts';
-import { isProven, mustReturn, type Progress, REPLACEMENT_MS, uncoveredWait } from './progress.ts';
+import {
+  inFallback,
+  isProven,
+  mustReturn,
+  type Progress,
+  REPLACEMENT_MS,
+  uncoveredWait,
+} from './progress.ts';
 import type { Scene } from './scene.ts';
 import { outdatedObjects, type Target, targetsOf } from './targets.ts';
 
@@ -48,6 +56,7 @@ export class Turns {
   }
 
   offerTo(router: Outdated): void {
+    if (this.#scene.isInFallback(router.node)) return;
     const wait = this.#waitOf(router);
     if (wait === undefined) leave(this.#scene, router);
     this.#progress.set(router.node, wait ?? { state: 'Changing' });
@@ -66,6 +75,8 @@ export class Turns {
     const isInTurn = scene.turnOf(node) !== undefined;
     const isUnreported = scene.pathsOf(node).length === 0;
     const hasNoSession = isUnreported && !scene.mayBeUnreported(node);
+    // A router that returns during a stop keeps the settings that work.
+    if (!isInTurn && isUnreported && this.#isRefuted) return { state: 'Queued' };
     if (isUnreported && scene.ready.has(node)) {
       // Its sessions may return, and be the only ones if an edit that is on trial is wrong.
       const isInDoubt = others.some((other) => scene.turnOf(other)?.families.length !== 0);
@@ -78,6 +89,10 @@ export class Turns {
     if (cover !== 'none')
       return { state: 'Queued', because: 'until the path of another router is confirmed' };
     return scene.consent === 'last-path' ? undefined : { state: 'Held' };
+  }
+
+  get #isRefuted(): boolean {
+    return this.#progress.values().some((one) => one === inFallback || one.lacks !== undefined);
   }
 
   #hasRoom(router: Outdated, inTurn: readonly string[]): boolean {
@@ -119,15 +134,21 @@ function isAlone({ times }: Scene, routers: number): boolean {
   return routers === 1 && (!hadPartner || times.isOver('alone', REPLACEMENT_MS));
 }
 
-function leave(scene: Scene, { node, objects }: Outdated): void {
+export function leave(scene: Scene, { node, objects }: Pick<Outdated, 'node' | 'objects'>): void {
   const cover = coverOf(scene, node);
   const host = scene.hostOf(node);
   const paths = scene.ready.has(node) ? scene.pathsOf(node) : [];
-  const had = [...(scene.turnOf(node)?.families ?? []), ...paths.map(({ family }) => family)];
+  const open = scene.turnOf(node);
+  const had = [...(open?.families ?? []), ...paths.map(({ family }) => family)];
   const families = [4, 6].filter((family) => had.includes(family));
   const labelled = scene.drafts.filter(({ turns }) => turns.has(host));
-  for (const { turns } of [...objects, ...labelled])
-    turns.set(host, { edit: editOf(scene.config), families });
+  const peers = paths.map(({ peer }) => peer);
+  const neighbors = hasOwnTables(scene.config) ? neighborCodes(peers, open) : undefined;
+  const origins = open === undefined ? objects : scene.originsOf(node);
+  for (const draft of [...objects, ...labelled]) {
+    const role = origins.includes(draft) ? undefined : 'tried';
+    draft.turns.set(host, { edit: editOf(scene.config), families, neighbors, role });
+  }
   for (const draft of objects) {
     draft.nodes.delete(node);
     beginClosure(scene, node, draft);

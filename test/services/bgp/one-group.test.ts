@@ -68,6 +68,16 @@ describe('a new hold time for the only peer group', () => {
     assert.equal(nextHops(cluster), 'ab');
   });
 
+  it('is finished after 0.7.0, whose labels name no neighbors, has begun a turn', async () => {
+    const cluster = await oneGroup('b');
+    await edit(cluster, { holdTime: '9s' });
+    const labels = { ...homeIn(cluster).labels, 'turn.sluice.dev/worker-a': '5f3a09c1.IPv4' };
+    cluster.put('FRRConfiguration', HOME, { labels });
+    forgetDecisions(cluster);
+    cluster.decide();
+    await finish(cluster);
+  });
+
   for (const isClosed of [false, true])
     it(`is finished after 0.6.0 has ${isClosed ? 'closed' : 'withdrawn'} the group`, async () => {
       const cluster = await oneGroup('b');

@@ -32,6 +32,10 @@ describe('the report of an established session', () => {
     assert.equal(confirmedAfter('leaves', 1), 182);
   });
 
+  it('counts after three minutes if FRR may not have noticed that the node had left', () => {
+    assert.equal(confirmedAfter('deleted', 'leaves', 2, 'report'), 183);
+  });
+
   it('still counts when another object gives the node the same session', () => {
     assert.equal(confirmedAfter(1), 0);
   });

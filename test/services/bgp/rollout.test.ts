@@ -59,11 +59,46 @@ describe('a rollout', () => {
   it('does not take the report of an old session for a new one', async () => {
     const cluster = await mistyped('ab');
     await cluster.pass(179_000);
-    assert.deepEqual([zonesWith(cluster, '65010'), nextHops(cluster)], ['', 'b']);
-    assert.match(cluster.message(APPLIED), /worker-a is Changing.*worker-b is Queued/);
+    assert.deepEqual([zonesWith(cluster, '65010'), nextHops(cluster)], ['a', 'b']);
+    assert.match(cluster.message(APPLIED), /worker-a is Verifying.*worker-b is Queued/);
+    cluster.reportsDelayed = false;
+    await cluster.rest();
     await cluster.pass(60 * MINUTE);
     assert.deepEqual([zonesWith(cluster, '65010'), nextHops(cluster)], ['a', 'b']);
     assert.equal(cluster.condition(APPLIED), 'False RolloutStopped');
+  });
+
+  it('stops if the report of a session outlasts the wait for its end', async () => {
+    const cluster = await routed('ab');
+    cluster.reportsDelayed = true;
+    await edit(cluster, { holdTime: '3s' });
+    silence(cluster, 0);
+    await cluster.pass(60 * MINUTE);
+    assert.deepEqual([zonesWith(cluster, '"3s"'), nextHops(cluster)], ['a', 'b']);
+    assert.equal(cluster.condition(APPLIED), 'False RolloutStopped');
+  });
+
+  it('names only what the neighbors must change, and what a stop costs', async () => {
+    const cluster = await routed('ab');
+    await edit(cluster, { passwordSecret: 'bgp-1' });
+    await cluster.pass(10 * MINUTE);
+    await edit(cluster, { localASN: 65_010 });
+    silence(cluster, 0);
+    await cluster.rest();
+    await cluster.pass(10 * MINUTE);
+    assert.match(cluster.message(APPLIED), /expect the ASN 65010 .*pods on worker-a lose/);
+    assert.doesNotMatch(cluster.message(APPLIED), /password/);
+  });
+
+  it('ends a minute after an undo has brought the sessions back', async () => {
+    const cluster = await stopped('ab');
+    cluster.reportsDelayed = true;
+    await edit(cluster, { localASN: 65_001 });
+    cluster.silentPeers.clear();
+    cluster.reportsDelayed = false;
+    await cluster.rest();
+    await cluster.pass(MINUTE);
+    assert.equal(cluster.condition(APPLIED), 'True Applied');
   });
 
   it('stops at a zone that gets no session, also without its own earlier decisions', async () => {

@@ -25,6 +25,7 @@ import {
   onlyNews,
   replayed,
 } from './log.ts';
+import { neighborsKeepRoutes } from './neighbors.ts';
 import { otherClouds } from './other-clouds.ts';
 import { poolCheckers } from './pools.ts';
 import { pathsKeepReady, readyHasPaths } from './ready-paths.ts';
@@ -93,6 +94,7 @@ const rolloutCheckers = (): readonly Checker[] => [
   replayed(),
   routingOnlyOurs(),
   lastPath(),
+  neighborsKeepRoutes(),
   readyHasPaths(),
   pathsKeepReady(),
   ...transientsEnd(),

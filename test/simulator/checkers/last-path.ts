@@ -74,7 +74,7 @@ function hasNoSpare(state: Simulation): boolean {
       holdSeconds,
       connectSeconds,
       secret,
-      ...zones.map((zone) => zone.remoteASN),
+      ...zones.flatMap((zone) => [zone.remoteASN, zone.secondASN]),
     ].join();
   return routers.length === 1 && history.some((old) => sessionsOf(old) !== sessionsOf(settings));
 }
@@ -99,7 +99,7 @@ function isOver(state: Simulation, editedMs: number): boolean {
 }
 
 /** Sluice learns of a dead node from Kubernetes, and of a cut session from frr-k8s' next poll. */
-function hasPathJustFailed(state: Simulation): boolean {
+export function hasPathJustFailed(state: Simulation): boolean {
   const cutMs =
     stepsSoFar(state).findLast(({ kind }) => kind === 'sessions cut')?.atMs ?? -Infinity;
   const reportedMs = Math.max(

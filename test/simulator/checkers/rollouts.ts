@@ -1,4 +1,5 @@
 /** Edits end, undos restore, drained routers leave and return, and no withdrawal is endless. */
+import { must } from '../../../core/assert.ts';
 import { MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
 import type { Condition } from '../../../dev/emulators/ovnk/objects.ts';
 import type { Checker } from '../checker.ts';
@@ -13,6 +14,7 @@ import {
   outageEndMs,
   stepsSoFar,
 } from '../rollouts/truth.ts';
+import { zoneOf } from '../routing/objects.ts';
 import { configOf, statusOf } from '../routing/truth.ts';
 import type { Simulation } from '../simulation.ts';
 
@@ -36,6 +38,12 @@ const restarts: readonly Step['kind'][] = [
 const hasSession = (state: Simulation, node: string): boolean =>
   establishedIn(state).some((session) => session.node === node && !session.peer.includes(':'));
 
+/** The routers that serve the same tables as the node. A cloud has only one table. */
+const withSameNeighbors = (state: Simulation, node: string): readonly string[] =>
+  administratorOf(state).routers.filter(
+    (other) => state.shape.routing !== 'named' || zoneOf(other) === zoneOf(node),
+  );
+
 /** A process that starts cannot tell the age of each report, and ends no session on a guess. */
 function hasJustRestarted(state: Simulation): boolean {
   const last = stepsSoFar(state).findLast(({ kind }) => restarts.includes(kind));
@@ -53,13 +61,18 @@ const loaded = new WeakMap<object, { readonly settings: string; readonly atMs: n
 
 /**
  * A router that has just got its settings may have an unreported session, and so the only path
- * that no drain is about to end.
+ * that no drain is about to end. Other paths show the opposite only once they can be reported.
  */
-function mayBeLastPath(state: Simulation, speaker: object): boolean {
-  const loadedMs = loaded.get(speaker)?.atMs ?? 0;
-  const isReported = state.scheduler.nowMs >= loadedMs + MAX_REPORT_DELAY_MS;
+function mayBeLastPath(state: Simulation, node: string): boolean {
+  const { speakers } = must(state.external, 'the systems around BGP').frr;
+  const isYoung = (name: string): boolean => {
+    const loadedMs = loaded.get(speakers.get(name) ?? {})?.atMs ?? 0;
+    return state.scheduler.nowMs < loadedMs + MAX_REPORT_DELAY_MS;
+  };
   const { routers, drained } = administratorOf(state);
-  return !isReported && routers.length > 1 && nextHopsOf(state).isSubsetOf(drained);
+  const hops = [...nextHopsOf(state)];
+  const hasPartner = [...routers, ...hops].some((other) => other !== node);
+  return isYoung(node) && hasPartner && hops.every((hop) => drained.has(hop) || isYoung(hop));
 }
 
 const transients: readonly Transient[] = [
@@ -81,7 +94,7 @@ const transients: readonly Transient[] = [
       // A router that was added during a mistake has nothing to restore, and waits for its turn.
       if (!connected.has(speaker) && !isCurrent(state, node)) return false;
       if (!isCurrent(state, node) && hasJustRestarted(state)) return false;
-      if (!isCurrent(state, node) && mayBeLastPath(state, speaker)) return false;
+      if (!isCurrent(state, node) && mayBeLastPath(state, node)) return false;
       const { isMistyped, cut } = administratorOf(state);
       const isHindered = isMistyped || cut.length > 0;
       return state.shape.routing === 'named' && !isHindered && !hasSession(state, node);
@@ -197,8 +210,10 @@ function judge(state: Simulation): readonly string[] {
     state.sometimes(`all routers were current with ${state.shape.routing} neighbors`);
     return phase === 'Ready' ? [] : [`all routers work, but ${says}`];
   }
+  const isLastOf = (all: readonly string[], node: string): boolean =>
+    all.length > 1 && all.every((other) => other === node || drained.has(other));
   const isLastInService = (node: string): boolean =>
-    routers.length > 1 && routers.every((other) => other === node || drained.has(other));
+    isLastOf(routers, node) || isLastOf(withSameNeighbors(state, node), node);
   const waitsForMove = (node: string): boolean =>
     isMoveHeld && hasSession(state, node) && hasCurrentSettings(state, node);
   const excuses = {

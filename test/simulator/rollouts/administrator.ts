@@ -74,6 +74,11 @@ export class Administrator {
     return this.settings !== this.#correct.at(-1);
   }
 
+  /** The neighbors that the administrator means, whatever a typo says. */
+  get intendedNeighbors(): readonly string[] {
+    return must(this.#correct.at(-1), 'correct settings').zones.flatMap((zone) => zone.neighbors);
+  }
+
   get serverID(): string {
     return must(this.#serverIDs.get(this.settings.server), 'the Route Server');
   }

@@ -16,7 +16,12 @@ interface Zone {
   readonly name: string;
   readonly remoteASN: number;
   readonly neighbors: readonly string[];
+  /** The ASN of the second neighbor, if it differs from that of the others. */
+  readonly secondASN?: number;
 }
+
+export const neighborsIn = ({ neighbors, remoteASN, secondASN = remoteASN }: Zone) =>
+  neighbors.map((address, index) => ({ address, remoteASN: index === 1 ? secondASN : remoteASN }));
 
 /** The value of the label `bgp_router`. The nodes of the last pool get no session. */
 export type Pool = 'true' | 'second' | 'firewalled';
@@ -99,7 +104,7 @@ export function mistyped(before: Settings, { routing }: Shape, draw: Draw): Sett
   return { ...before, ...draw.one(mistakes) };
 }
 
-/** An ASN or the addresses are wrong, mostly in all zones. */
+/** An ASN or the addresses are wrong, of all neighbors or the second, mostly in all zones. */
 function mistypedZones(zones: readonly Zone[], draw: Draw): readonly Zone[] {
   const wrong = draw.chance(0.7) ? zones : draw.some(zones, 1);
   const remoteASN = draw.one([64_521, 65_412, undefined]);
@@ -107,8 +112,14 @@ function mistypedZones(zones: readonly Zone[], draw: Draw): readonly Zone[] {
     draw.chance(0.5) && zones[0]?.neighbors.some((address) => address.includes(':'))
       ? ['fd09', 'fd08']
       : ['.9.', '.99.'];
+  const sparesFirst = draw.chance(0.6);
   return zones.map((zone) => {
     if (!wrong.includes(zone)) return zone;
+    const [, second] = zone.neighbors;
+    if (sparesFirst && second !== undefined)
+      return remoteASN === undefined
+        ? { ...zone, neighbors: zone.neighbors.with(1, second.replace(right, typo)) }
+        : { ...zone, secondASN: remoteASN };
     if (remoteASN !== undefined) return { ...zone, remoteASN };
     return { ...zone, neighbors: zone.neighbors.map((address) => address.replace(right, typo)) };
   });
@@ -143,9 +154,9 @@ export function configFor({ external, shape }: Simulation, settings: Settings, s
     };
     return { annotations: {}, spec: { ...common, bgp, aws } };
   }
-  const availabilityZones = zones.map(({ name, neighbors, remoteASN }) => ({
-    nodeSelector: { 'topology.kubernetes.io/zone': name },
-    neighbors: neighbors.map((address) => ({ address, remoteASN })),
+  const availabilityZones = zones.map((zone) => ({
+    nodeSelector: { 'topology.kubernetes.io/zone': zone.name },
+    neighbors: neighborsIn(zone),
   }));
   const annotations =
     settings.secret === '' ? {} : { 'sluice.dev/password-secret': settings.secret };

@@ -6,6 +6,7 @@ import { passwords, zoneOf } from '../routing/objects.ts';
 import { BEGINNING_MS, type Simulation } from '../simulation.ts';
 import { type Administrator, IPV6_SUBNET, SUBNET } from './administrator.ts';
 import { BOOT_MS } from './fleet.ts';
+import { neighborsIn } from './settings.ts';
 import { outagesMs } from './steps.ts';
 
 export const administratorOf = (state: Simulation): Administrator =>
@@ -28,6 +29,14 @@ export const layer2Prefixes = ({ shape }: Simulation): readonly string[] =>
 /** The nodes through which the router reaches the network. */
 export function nextHopsOf(state: Simulation, prefix = SUBNET): ReadonlySet<string> {
   const paths = establishedIn(state).filter(({ prefixes }) => prefixes.includes(prefix));
+  return new Set(paths.map(({ node }) => node));
+}
+
+/** The nodes through which one neighbor reaches the Layer2 network, by its own table. */
+export function nextHopsAt(state: Simulation, neighbor: string): ReadonlySet<string> {
+  const prefix = neighbor.includes(':') ? IPV6_SUBNET : SUBNET;
+  const sessions = establishedIn(state).filter(({ peer }) => peer === neighbor);
+  const paths = sessions.filter(({ prefixes }) => prefixes.includes(prefix));
   return new Set(paths.map(({ node }) => node));
 }
 
@@ -61,8 +70,10 @@ export function isCurrent(state: Simulation, node: string): boolean {
     settings.zones.find(({ name }) => name === zoneOf(node)),
     'the zone of a router',
   );
-  const wanted = zone.neighbors.map((peer) => `${peer} ${zone.remoteASN}`);
-  return wanted.join() === running.map(({ peer, remoteAsn }) => `${peer} ${remoteAsn}`).join();
+  const wanted = neighborsIn(zone).map(({ address, remoteASN }) => `${address} ${remoteASN}`);
+  return (
+    wanted.toSorted().join() === running.map(({ peer, remoteAsn }) => `${peer} ${remoteAsn}`).join()
+  );
 }
 
 export function stepsSoFar(

@@ -1,0 +1,196 @@
+/** What an edit costs each neighbor, judged by that neighbor's own table. */
+import assert from 'node:assert/strict';
+import { FIRST, type Racks, routedRacks, SECOND } from './rollouts/racks.ts';
+import { establishedIn } from './rollouts/truth.ts';
+
+const ONE_RACK = ['n1', 'n4'];
+const ONE_IN_EACH_RACK = ['n1', 'n2'];
+const TWO_RACKS = ['n1', 'n2', 'n4', 'n5'];
+/** A reload and a new connection take this long at most. */
+const RECONNECT_SECONDS = 25;
+
+const withZones = ({ zones }: Racks, change: object) => ({
+  zones: zones.map((zone, index) => (index === 0 ? { ...zone, ...change } : zone)),
+});
+const wrongAsn = (racks: Racks) => withZones(racks, { secondASN: 64_521 });
+const wrongAddress = (racks: Racks) => withZones(racks, { neighbors: [FIRST, '10.99.1.2'] });
+
+function setDown({ external }: Racks, neighbor: string, isDown: boolean) {
+  if (isDown) external.silentPeers.add(neighbor);
+  else external.silentPeers.delete(neighbor);
+  external.stir();
+}
+
+function expectAsn({ external }: Racks, asn: number, neighbors = [FIRST, SECOND]) {
+  for (const neighbor of neighbors) external.expectedAsns.set(neighbor, asn);
+  external.stir();
+}
+
+const cordon = ({ fleet }: Racks, node: string, unschedulable = true) =>
+  fleet.patch(node, { spec: { unschedulable } });
+
+describe('a neighbor with two routers', function () {
+  this.timeout(120_000);
+
+  const mistakes = {
+    'a typo in its ASN': wrongAsn,
+    'a typo in its address': wrongAddress,
+    'a typo in its address beside a new timer': (racks: Racks) => ({
+      ...wrongAddress(racks),
+      holdSeconds: 30,
+    }),
+    'a local ASN that only the other neighbor accepts': () => ({ localASN: 65_010 }),
+  };
+  for (const [mistake, changeOf] of Object.entries(mistakes))
+    it(`keeps a route through ${mistake}, and through the undo`, async () => {
+      const racks = await routedRacks(ONE_RACK);
+      expectAsn(racks, 65_001, [SECOND]);
+      racks.edit(changeOf(racks));
+      assert.equal(await racks.outageSeconds(15), 0);
+      assert.match(racks.applied().reason, /RolloutStopped|RolloutHeld/);
+      racks.edit();
+      assert.equal(await racks.outageSeconds(10), 0);
+      racks.assertFinished();
+    });
+
+  it('gets a route back after its own reboot during a stopped rollout', async () => {
+    const racks = await routedRacks(ONE_RACK);
+    racks.edit(wrongAsn(racks));
+    await racks.pass(15);
+    setDown(racks, SECOND, true);
+    await racks.pass(10);
+    setDown(racks, SECOND, false);
+    await racks.pass(1);
+    assert.equal(racks.hops(SECOND), 'n4');
+  });
+
+  for (const order of ['before', 'after'])
+    it(`keeps a route if a drain comes ${order} an edit`, async () => {
+      const racks = await routedRacks(TWO_RACKS);
+      const steps = [() => cordon(racks, 'n4'), () => racks.edit({ holdSeconds: 30 })];
+      for (const step of order === 'after' ? steps.toReversed() : steps) {
+        step();
+        await racks.state.run(1_000);
+      }
+      assert.equal(await racks.outageSeconds(15), 0);
+      cordon(racks, 'n4', false);
+      assert.equal(await racks.outageSeconds(15), 0);
+      racks.assertFinished();
+    });
+
+  for (const [when, minutes] of Object.entries({ 'long before': 5, 'together with': 0 }))
+    it(`stops nothing if it fails ${when} the edit`, async () => {
+      const racks = await routedRacks(ONE_RACK);
+      setDown(racks, SECOND, true);
+      await racks.pass(minutes);
+      racks.edit({ holdSeconds: 30 });
+      assert.equal(await racks.outageSeconds(15, [FIRST]), 0);
+      racks.assertFinished();
+    });
+});
+
+describe('a turn that changes neither the hold time nor the password', function () {
+  this.timeout(120_000);
+
+  for (const change of [{ bfd: true }, { connectSeconds: 5 }])
+    it(`costs an only router nothing: ${Object.keys(change).join()}`, async () => {
+      const racks = await routedRacks(['n1']);
+      racks.edit(change);
+      assert.equal(await racks.outageSeconds(6), 0);
+      racks.assertFinished();
+    });
+
+  it('follows the neighbors to a new ASN within one reconnection', async () => {
+    const racks = await routedRacks(ONE_RACK);
+    expectAsn(racks, 65_010);
+    racks.edit({ localASN: 65_010 });
+    assert.ok((await racks.outageSeconds(10)) <= RECONNECT_SECONDS);
+    racks.assertFinished();
+  });
+
+  it('leaves each node a session on AWS, while its peers are replaced for BFD', async () => {
+    const racks = await routedRacks(ONE_IN_EACH_RACK, 'aws');
+    racks.edit({ bfd: true });
+    for (let second = 0; second < 25 * 60; second++) {
+      await racks.state.run(1_000);
+      assert.equal(new Set(establishedIn(racks.state).map(({ node }) => node)).size, 2);
+    }
+    racks.assertFinished();
+  });
+});
+
+describe('a stopped router', function () {
+  this.timeout(120_000);
+
+  async function stopped(routers: readonly string[], changeOf = (_: Racks): object => ({})) {
+    const racks = await routedRacks(routers);
+    expectAsn(racks, 65_001);
+    racks.edit({ localASN: 65_010, ...changeOf(racks) });
+    await racks.pass(10);
+    assert.doesNotMatch(racks.hops(SECOND), /n1/);
+    return racks;
+  }
+
+  const layouts = [
+    { title: 'the other router of its group', routers: ONE_RACK, other: 'n4' },
+    { title: 'the router of the other group', routers: ONE_IN_EACH_RACK, other: 'n2' },
+    { title: 'the other router of its neighbors', routers: TWO_RACKS, other: 'n4' },
+  ];
+  for (const { title, routers, other } of layouts)
+    it(`steps in for ${title}, and stays when that returns`, async () => {
+      const racks = await stopped(routers);
+      racks.fleet.powerOff(other);
+      await racks.pass(1.5);
+      assert.equal(await racks.outageSeconds(15), 0);
+      racks.fleet.powerOn(other);
+      assert.equal(await racks.outageSeconds(2), 0);
+      racks.state.processes.kill('bgp');
+      const all = other === 'n4' ? 2 : 1;
+      assert.equal(await racks.outageSeconds(20, [FIRST, SECOND], all), 0);
+      assert.equal(racks.applied().reason, 'RolloutStopped');
+      racks.edit();
+      assert.equal(await racks.outageSeconds(6, [FIRST, SECOND], all), 0);
+      racks.assertFinished();
+    });
+
+  const mistakes = {
+    'a typo in one neighbor': wrongAsn,
+    'a missing Secret': () => ({ secret: 'missing' }),
+    'a refused hold time': () => ({ holdSeconds: 3 }),
+  };
+  for (const [mistake, changeOf] of Object.entries(mistakes))
+    it(`lets the other router be drained after ${mistake}`, async () => {
+      const racks = await stopped(ONE_RACK, (one) => ({ localASN: 65_001, ...changeOf(one) }));
+      cordon(racks, 'n4');
+      assert.equal(await racks.outageSeconds(6), 0);
+      assert.deepEqual([racks.hops(FIRST), racks.hops(SECOND)], ['n1', 'n1']);
+    });
+
+  it('steps in when the other router is deleted', async () => {
+    const racks = await stopped(ONE_RACK);
+    racks.fleet.delete('n4');
+    await racks.pass(1);
+    assert.equal(await racks.outageSeconds(20), 0);
+  });
+
+  it('takes the new settings again when its neighbors begin to expect them', async () => {
+    const racks = await stopped(ONE_RACK);
+    racks.fleet.powerOff('n4');
+    await racks.pass(10);
+    expectAsn(racks, 65_010);
+    await racks.pass(3);
+    assert.equal(await racks.outageSeconds(10), 0);
+  });
+
+  it('comes to rest with its old settings if neither those nor the new ones work', async () => {
+    const racks = await stopped(ONE_RACK);
+    for (const neighbor of [FIRST, SECOND]) setDown(racks, neighbor, true);
+    racks.fleet.powerOff('n4');
+    await racks.pass(20);
+    const { length } = racks.state.writes;
+    await racks.pass(20);
+    assert.equal(racks.state.writes.length, length);
+    for (const neighbor of [FIRST, SECOND]) setDown(racks, neighbor, false);
+    assert.ok((await racks.outageSeconds(10)) <= RECONNECT_SECONDS);
+  });
+});
