@@ -15,7 +15,7 @@ import {
 } from '../core/routing/node-choice.ts';
 import { turnsOn } from '../core/routing/turn-labels.ts';
 import { compile } from '../core/selector.ts';
-import { areIncompatible } from '../services/bgp/desired/frr-spec.ts';
+import { areIncompatible } from '../core/routing/frr-merge.ts';
 import { TEMPORARY_PREFIX } from '../services/bgp/desired/zones.ts';
 
 type Nodes = Pick<RoutingFacts, 'nodes'>;

@@ -119,6 +119,12 @@ export const CONTINUE_ROLLOUT: string = 'sluice.dev/continue-rollout';
 /** On a config: the Secret with the password of its sessions. Only frr-k8s reads it. */
 export const PASSWORD_SECRET: string = 'sluice.dev/password-secret';
 
+/** On a config: the routes that its nodes accept. */
+export const ACCEPT_PREFIXES: string = 'sluice.dev/accept-prefixes';
+
+/** On a config: the BFD profile of its sessions, as JSON with the fields of frr-k8s. */
+export const BFD_PROFILE: string = 'sluice.dev/bfd-profile';
+
 export const ZONE = 'topology.kubernetes.io/zone';
 
 // Labels or annotations of an object.

@@ -1,5 +1,5 @@
 /** The delays of frr-k8s, and the consent that lets a rollout go on (ADR 28). */
-import { CONTINUE_ROLLOUT } from './annotations.ts';
+import { BFD_PROFILE, CONTINUE_ROLLOUT } from './annotations.ts';
 import { configTopic } from './events/apis.ts';
 import type { BgpConfig } from './events/bgp.ts';
 import { canonicalJson } from './json.ts';
@@ -26,9 +26,9 @@ export type Consent = 'none' | 'continue' | 'last-path';
  */
 export function editOf(config: BgpConfig): string {
   const { uid, generation, connectTime, holdTime = '', passwordSecret } = config;
-  // Without a password, a consent that was given to an earlier release stays valid.
-  const password = passwordSecret ? [passwordSecret] : [];
-  return hashOf(canonicalJson([uid, generation, connectTime, holdTime, ...password])).toString(16);
+  // Without a password or a profile, a consent that was given to an earlier release stays valid.
+  const later = [passwordSecret, config.annotations[BFD_PROFILE]].filter(Boolean);
+  return hashOf(canonicalJson([uid, generation, connectTime, holdTime, ...later])).toString(16);
 }
 
 export function consentOf(config: BgpConfig): Consent {

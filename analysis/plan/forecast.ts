@@ -20,6 +20,7 @@ import { interruptedRoutes, lostRoutes } from './egress-routes.ts';
 import { lossesOf } from './losses.ts';
 import { type NamespacePlan, namespacePlanOf } from './namespaces.ts';
 import { ignoredSelectors } from './node-selectors.ts';
+import { sharedSessionProblems } from './shared-sessions.ts';
 
 export interface Forecast {
   readonly plan: Plan;
@@ -76,6 +77,7 @@ export function forecastOf(
     bgp?.reset === undefined ? new Set<string>() : new Set(bgpAfter?.rollout?.outdated.keys());
   const losses = [
     ...lossesOf(snapshot, facts, { plan, bgp, tenants }),
+    ...(bgpBefore && bgpAfter ? sharedSessionProblems(bgpBefore, bgpAfter) : []),
     ...lostRoutes(routes, egressRoutesOf(future)),
     ...interruptedRoutes(routes, restarting),
     ...ignoredSelectors(snapshot, given, plan),

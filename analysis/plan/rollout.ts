@@ -97,7 +97,8 @@ function costOfServers({ config: old }: State, { aws }: BgpConfig): Reset | unde
 function costOfObstacles({ progress }: Rollout): Reset | undefined {
   const blocked = progress.values().find(({ state }) => state === 'Blocked');
   if (blocked === undefined) return undefined;
-  const because = `the edit would not begin: ${blocked.because}`;
+  const step = blocked.hasConflict ? 'finish' : 'begin';
+  const because = `the edit would not ${step}: ${blocked.because}`;
   return { because, isCutOff: true, remedy: 'change that first' };
 }
 

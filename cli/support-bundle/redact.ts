@@ -1,5 +1,7 @@
 /** Removes secrets and account IDs from texts and objects. */
 import {
+  ACCEPT_PREFIXES,
+  BFD_PROFILE,
   BRIDGE_EGRESS_IPS,
   CLOUD_OWNER,
   egressIPAnnotations,
@@ -34,6 +36,8 @@ const keptAnnotations: ReadonlySet<string> = new Set([
   ORPHAN_AWS,
   CONTINUE_ROLLOUT,
   PASSWORD_SECRET,
+  ACCEPT_PREFIXES,
+  BFD_PROFILE,
   ROUTE_ADVERTISEMENTS,
 ]);
 

@@ -1,5 +1,5 @@
 /** The two APIs of BGP routing: how their objects are told apart, and which config leads. */
-import { PASSWORD_SECRET } from '../annotations.ts';
+import { ACCEPT_PREFIXES, BFD_PROFILE, PASSWORD_SECRET } from '../annotations.ts';
 import { canonicalJson } from '../json.ts';
 import type { Api, BgpConfig, BgpRouting, Resource } from './bgp.ts';
 import { cloudPlaceOf } from './clouds.ts';
@@ -112,6 +112,9 @@ function meaningOf(config: BgpConfig): readonly (readonly [string, string, unkno
     annotated('spec.bgp.connectTime', settings.connectTime, config.connectTime),
     annotated('spec.bgp.holdTime', settings.holdTime, config.holdTime),
     annotated(`the annotation ${PASSWORD_SECRET}`, PASSWORD_SECRET, config.passwordSecret),
+    ...[ACCEPT_PREFIXES, BFD_PROFILE].map((key) =>
+      annotated(`the annotation ${key}`, key, config.annotations[key]),
+    ),
     annotated('spec.allowedSubnets', settings.allowedSubnets, config.allowedSubnets.toSorted()),
     annotated('spec.aws.adoptionPolicy', settings.adoptionPolicy, aws?.adoptionPolicy),
     annotated('spec.aws.restoreSourceDestCheck', settings.restore, aws?.restoreSourceDestCheck),

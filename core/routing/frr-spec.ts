@@ -1,5 +1,5 @@
 /** Reads and writes the spec of an FRRConfiguration. No other file spells its fields. */
-import { canonicalAddress } from '../address.ts';
+import { canonicalAddress, familyOf } from '../address.ts';
 import type { LabelSelector } from '../events/label-selector.ts';
 import { DEFAULT_HOLD_SECONDS, holdSecondsOf } from '../hold-time.ts';
 import {
@@ -11,7 +11,8 @@ import {
   property,
   textOf,
 } from '../json.ts';
-import { integerOf, labelSelectorOf } from '../kube-object.ts';
+import { integerOf, labelSelectorOf, parseDuration } from '../kube-object.ts';
+import type { PrefixFilter, PrefixRule } from './prefix-filter.ts';
 
 /** A spec of any author. A field that is missing or malformed reads as empty. */
 export interface FrrSpec {
@@ -25,6 +26,7 @@ export interface FrrSpec {
 
 export interface FrrRouter {
   readonly asn: number;
+  readonly id: string;
   readonly vrf: string;
   /** The VRFs whose routes it imports. */
   readonly imports: readonly string[];
@@ -45,6 +47,11 @@ export interface FrrNeighbor {
   readonly passwordSecret: string;
   /** The prefixes that it gets. */
   readonly prefixes: readonly string[];
+  /** By prefix, the local preference that it gets. */
+  readonly localPrefs: Readonly<Record<string, string>>;
+  readonly accepted: PrefixFilter;
+  /** These fields must be equal in all objects of a node. They have the defaults of frr-k8s. */
+  readonly session: Readonly<Record<string, string>>;
   /** Everything that the session depends on, as text. */
   readonly settings: string;
   /** The part of that which only a new session proves: the hold time and the password. */
@@ -70,6 +77,7 @@ function readRouter(router: unknown): FrrRouter {
   const neighbors = listOf(property(router, 'neighbors')).filter(isObject);
   return {
     asn,
+    id: textOf(property(router, 'id')),
     vrf: textOf(property(router, 'vrf')),
     imports: listOf(property(router, 'imports')).map((entry) => textOf(property(entry, 'vrf'))),
     neighbors: neighbors.map((neighbor) => readNeighbor(neighbor, asn)),
@@ -80,6 +88,7 @@ function readNeighbor(neighbor: JsonObject, localASN: number): FrrNeighbor {
   const address = textOf(neighbor['address']);
   const passwordSecret = textOf(property(neighbor, 'passwordSecret', 'name'));
   const holdSeconds = holdSecondsOf(textOf(neighbor['holdTime'])) ?? DEFAULT_HOLD_SECONDS;
+  const session = sessionOf(neighbor, passwordSecret);
   return {
     address,
     peer: canonicalAddress(address) || textOf(neighbor['interface']),
@@ -90,30 +99,60 @@ function readNeighbor(neighbor: JsonObject, localASN: number): FrrNeighbor {
     hasBfd: Boolean(neighbor['bfdProfile']),
     passwordSecret,
     prefixes: listOf(property(neighbor, 'toAdvertise', 'allowed', 'prefixes')).map(textOf),
-    settings: `${localASN} ${sessionOf({ ...neighbor, passwordSecret })}`,
+    localPrefs: localPrefsOf(neighbor),
+    accepted: acceptedBy(neighbor),
+    session,
+    settings: JSON.stringify([localASN, ...Object.values(session)]),
     openingSettings: `${holdSeconds} ${passwordSecret}`,
   };
 }
 
-/** The settings of a session with their defaults. They must be equal in all objects of a node. */
-const sessionFields: readonly (readonly [name: string, unset: unknown])[] = [
-  ['asn', undefined],
-  ['dynamicASN', undefined],
-  ['port', 179],
-  ['sourceaddress', ''],
-  ['password', ''],
-  ['passwordSecret', ''],
-  ['holdTime', ''],
-  ['keepaliveTime', ''],
-  ['connectTime', ''],
-  ['ebgpMultiHop', false],
-  ['bfdProfile', ''],
-  ['dualStackAddressFamily', false],
-  ['localASN', undefined],
-];
+/** frr-k8s compares whole seconds. */
+function secondsOf(duration: unknown, unset: number): string {
+  const text = textOf(duration);
+  const ms = text === '' ? unset * 1_000 : parseDuration(text === '0' ? '0s' : text);
+  return ms === undefined ? text : `${Math.floor(ms / 1_000)}s`;
+}
 
-const sessionOf = (neighbor: JsonObject): string =>
-  canonicalJson(sessionFields.map(([name, unset]) => neighbor[name] ?? unset ?? null));
+function sessionOf(neighbor: JsonObject, passwordSecret: string): FrrNeighbor['session'] {
+  const isUnnumbered = Boolean(neighbor['interface']);
+  return {
+    asn: textOf(neighbor['dynamicASN']) || String(integerOf(neighbor['asn'])),
+    port: String(integerOf(neighbor['port'] ?? 179)),
+    sourceaddress: textOf(neighbor['sourceaddress']),
+    password: textOf(neighbor['password']),
+    passwordSecret,
+    holdTime: secondsOf(neighbor['holdTime'], DEFAULT_HOLD_SECONDS),
+    keepaliveTime: secondsOf(neighbor['keepaliveTime'], 60),
+    connectTime: secondsOf(neighbor['connectTime'], 60),
+    ebgpMultiHop: String(neighbor['ebgpMultiHop'] === true),
+    bfdProfile: textOf(neighbor['bfdProfile']),
+    dualStackAddressFamily: String(isUnnumbered || neighbor['dualStackAddressFamily'] === true),
+    localASN: String(integerOf(neighbor['localASN']) || ''),
+  };
+}
+
+function localPrefsOf(neighbor: JsonObject): FrrNeighbor['localPrefs'] {
+  const entries = listOf(property(neighbor, 'toAdvertise', 'withLocalPref')).flatMap((entry) => {
+    const localPref = String(integerOf(property(entry, 'localPref')));
+    return listOf(property(entry, 'prefixes')).map((prefix) => [textOf(prefix), localPref]);
+  });
+  return Object.fromEntries(entries);
+}
+
+function acceptedBy(neighbor: JsonObject): PrefixFilter {
+  const allowed = property(neighbor, 'toReceive', 'allowed');
+  if (property(allowed, 'mode') === 'all') return 'all';
+  return listOf(property(allowed, 'prefixes')).map((rule) => {
+    const ge = integerOf(property(rule, 'ge'));
+    const le = integerOf(property(rule, 'le'));
+    return {
+      prefix: textOf(property(rule, 'prefix')),
+      ...(ge > 0 && { ge }),
+      ...(le > 0 && { le }),
+    };
+  });
+}
 
 /** Each cycle asks for the same few specs many times. */
 const parsed = new Map<string, FrrSpec>();
@@ -154,7 +193,19 @@ export interface WrittenNeighbor {
   readonly holdTime?: string;
   readonly keepaliveTime?: string;
   readonly passwordSecret?: { readonly name: string };
-  readonly toReceive: { readonly allowed: { readonly mode: 'all' } };
+  readonly toReceive: { readonly allowed: Allowed };
+}
+
+interface Allowed {
+  readonly mode: 'all' | 'filtered';
+  readonly prefixes?: readonly PrefixRule[];
+}
+
+/** A session carries only the address family of its neighbor. */
+export function toReceiveOf(filter: PrefixFilter, address: string): WrittenNeighbor['toReceive'] {
+  if (filter === 'all') return { allowed: { mode: 'all' } };
+  const prefixes = filter.filter(({ prefix }) => familyOf(prefix) === familyOf(address));
+  return { allowed: { mode: 'filtered', ...(prefixes.length > 0 && { prefixes }) } };
 }
 
 interface RawConfig {

@@ -55,7 +55,7 @@ describe('BGP routing', function () {
     assert.equal(applied()?.reason, 'Applied');
   });
 
-  it('names the node for which the webhook denies an FRRConfiguration', async () => {
+  it('names the node for which the webhook would deny an FRRConfiguration', async () => {
     await configure();
     await system.api.apply({
       apiVersion: 'frrk8s.metallb.io/v1beta1',
@@ -71,7 +71,7 @@ describe('BGP routing', function () {
     });
     await system.create(JSON.parse(changed));
     await system.until('it is denied', () => applied()?.reason === 'ApplyFailed');
-    assert.match(applied()?.message ?? '', /is denied: .*resource is invalid for node b1/);
+    assert.match(applied()?.message ?? '', /theirs conflicts on b1: .*asn 64600/);
     assert.equal(system.phase('cudnbgpconfigs', 'cluster'), 'Degraded');
     await system.delete('frrconfigurations', 'theirs');
     await system.create(config());

@@ -122,10 +122,10 @@ describe('a turn that changes neither the hold time nor the password', function 
 describe('a stopped router', function () {
   this.timeout(120_000);
 
-  async function stopped(routers: readonly string[], changeOf = (_: Racks): object => ({})) {
+  async function stopped(routers: readonly string[], changeOf?: (racks: Racks) => object) {
     const racks = await routedRacks(routers);
     expectAsn(racks, 65_001);
-    racks.edit({ localASN: 65_010, ...changeOf(racks) });
+    racks.edit({ localASN: 65_010, ...changeOf?.(racks) });
     await racks.pass(10);
     assert.doesNotMatch(racks.hops(SECOND), /n1/);
     return racks;

@@ -135,6 +135,9 @@ const plans: Remedies = {
   HoldEnds: 'Remove the address from the firewalls first.',
   LastRouterLost: 'Add another router or neighbor first.',
   LastSessionClosed: 'Add another router or neighbor first.',
+  FRRConfigurationConflict: 'Make the field that the message names equal in both objects.',
+  FewerRoutesAccepted: 'Make sure that the new filter has the routes to all clients.',
+  FilterOpened: 'Set the annotation sluice.dev/accept-prefixes, unless you mean it.',
   SessionsReset: 'Apply it when traffic may be interrupted.',
   RouteInterrupted: 'Apply it when traffic may be interrupted.',
 };

@@ -13,6 +13,8 @@ import {
 } from '../../../core/events/bgp.ts';
 import { HOLD_TIME_RULE, holdSecondsOf } from '../../../core/hold-time.ts';
 import { canonicalJson } from '../../../core/json.ts';
+import { parseDuration } from '../../../core/kube-object.ts';
+import { sessionAnnotationProblem } from '../../../core/routing/session-annotations.ts';
 import { compile, isObjectName } from '../../../core/selector.ts';
 import { rangesOf } from '../overlap.ts';
 import { type ConditionResult, failed } from './condition.ts';
@@ -54,7 +56,19 @@ export function configSpecProblem(config: BgpConfig): string | undefined {
   if (aws === undefined && zones.length === 0) return `${groups}: required without spec.aws`;
   const known = new Map<string, number>();
   const ofZones = firstOf(zones, (zone, at) => wrongZone(zone, `${groups}[${at}]`, known));
-  return ofZones ?? wrongPasswordSecret(config);
+  return (
+    ofZones ??
+    wrongConnectTime(config) ??
+    wrongPasswordSecret(config) ??
+    sessionAnnotationProblem(config)
+  );
+}
+
+/** The CRD of frr-k8s has these bounds. */
+function wrongConnectTime({ connectTime }: BgpConfig): string | undefined {
+  const ms = parseDuration(connectTime);
+  if (ms === undefined || (ms >= 1_000 && ms <= 65_535_000)) return undefined;
+  return `the connect time "${connectTime}" is not between 1s and 65535s`;
 }
 
 function wrongPasswordSecret({ passwordSecret, aws }: BgpConfig): string | undefined {

@@ -14,7 +14,7 @@ import {
   waiting,
 } from '../conditions/condition.ts';
 import { notServed } from '../kinds.ts';
-import { rolloutCondition } from '../rollout/condition.ts';
+import { conflictCondition, rolloutCondition } from '../rollout/condition.ts';
 import type { Draft } from '../rollout/draft.ts';
 import { takeBack } from '../rollout/progress.ts';
 import { advanceRollout, type Rollout, titleOf } from '../rollout/rollout.ts';
@@ -95,7 +95,10 @@ export function planFrrConfigurations(
     ...[...kept.values()].map(keep),
   ];
   const progress = rolloutCondition(scene, rollout);
-  const result = exceptionOf(foreign, [...kept.keys()]) ?? progress ?? conditionAtRest(rollout);
+  const isStopped = rollout.progress.values().some(({ state }) => state === 'Stopped');
+  const conflict = isStopped ? undefined : conflictCondition(scene, rollout);
+  const result =
+    exceptionOf(foreign, [...kept.keys()]) ?? conflict ?? progress ?? conditionAtRest(rollout);
   return { desired, result, isRollingOut: progress !== undefined };
 }
 

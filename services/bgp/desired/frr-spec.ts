@@ -1,14 +1,15 @@
-/** The spec of an FRRConfiguration, and which specs frr-k8s refuses side by side. */
+/** The spec of an FRRConfiguration for one peer group. */
 import type { BgpConfig } from '../../../core/events/bgp.ts';
 import { DEFAULT_HOLD_SECONDS, holdSecondsOf, timersOf } from '../../../core/hold-time.ts';
-import { canonicalJson, type JsonObject } from '../../../core/json.ts';
 import {
   connectedCheckOff,
   parseFrrSpec,
+  toReceiveOf,
   writeFrrSpec,
   type WrittenNeighbor,
 } from '../../../core/routing/frr-spec.ts';
 import { nodeSelectorOf } from '../../../core/routing/node-choice.ts';
+import { acceptedPrefixesOf, bfdProfileOf } from '../../../core/routing/session-annotations.ts';
 import type { Group } from './zones.ts';
 
 /** Not `default`: another object may have a profile of that name with other values (rule B5). */
@@ -38,7 +39,8 @@ export function frrSpecOf(config: BgpConfig, group: Group, takenOver: string): s
   const reach = group.traits?.neighbor;
   const usualHold =
     reach === 'multi-hop' && takenOver === '' ? AZURE_HOLD_SECONDS : DEFAULT_HOLD_SECONDS;
-  const profile = keptProfile ?? { name: BFD_PROFILE, ...bfdTimes };
+  const accepted = acceptedPrefixesOf(config);
+  const profile = bfdProfileOf(config) ?? keptProfile ?? { name: BFD_PROFILE, ...bfdTimes };
   const neighbors = inOrderOf(takenOver, group).map(
     ({ address, remoteASN, ebgpMultiHop }): WrittenNeighbor => ({
       address,
@@ -50,7 +52,7 @@ export function frrSpecOf(config: BgpConfig, group: Group, takenOver: string): s
       ...timersOf(holdSecondsOf(config.holdTime ?? '') ?? usualHold),
       bfdProfile: bfd ? profile.name : undefined,
       ...(config.passwordSecret && { passwordSecret: { name: config.passwordSecret } }),
-      toReceive: { allowed: { mode: 'all' } },
+      toReceive: toReceiveOf(accepted, address),
     }),
   );
   const addresses = neighbors.map(({ address }) => address);
@@ -71,31 +73,3 @@ function inOrderOf(takenOver: string, { neighbors, traits }: Group): Group['neig
   if (!neighbors.every(({ address }) => found.includes(address))) return neighbors;
   return neighbors.toSorted((a, b) => found.indexOf(a.address) - found.indexOf(b.address));
 }
-
-/**
- * Whether frr-k8s refuses both specs on one node: they differ in the ASN of the router, in a
- * setting of the same session, or in a BFD profile of the same name (rule B6).
- */
-export function areIncompatible(a: string, b: string): boolean {
-  const [first, second] = [parseFrrSpec(a), parseFrrSpec(b)];
-  const asns = [...first.routers, ...second.routers].map(({ asn }) => asn);
-  if (new Set(asns).size > 1 || sessionsDiffer(a, b)) return true;
-  return first.bfdProfiles.some((own) =>
-    second.bfdProfiles.some(
-      (other) => own.name === other.name && profileText(own) !== profileText(other),
-    ),
-  );
-}
-
-/** Whether a neighbor that both specs have differs in its settings. */
-function sessionsDiffer(a: string, b: string): boolean {
-  const known = new Map(parseFrrSpec(a).neighbors.map((own) => [own.peer, own.settings]));
-  return parseFrrSpec(b).neighbors.some(
-    (other) => known.has(other.peer) && known.get(other.peer) !== other.settings,
-  );
-}
-
-const profileText = (profile: JsonObject): string => {
-  const { echoMode = false, passiveMode = false, echoInterval = 50, ...rest } = profile;
-  return canonicalJson({ ...rest, echoMode, passiveMode, echoInterval });
-};

@@ -54,6 +54,7 @@ export function mayJoin(scene: Scene, node: string, draft: Draft): boolean {
     .map((left) => hasClosed(scene, node, left, draft.spec));
   const serving = scene.drafts.filter((one) => one.nodes.has(node) || one.servedNodes.has(node));
   if (closures.includes(false) || serving.some(conflicts)) return false;
+  if (scene.foreign.refuses(node, draft.spec)) return false;
   if (scene.turnOf(node) !== undefined) return true;
   // A move ends sessions without a turn, and its undo may bring other settings.
   return parseFrrSpec(draft.spec).neighbors.every((neighbor) =>

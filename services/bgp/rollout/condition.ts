@@ -1,8 +1,10 @@
 /** Says where a rollout stands, and what an administrator can do if it does not go on. */
+import { failureReasons } from '../../../core/events/bgp.ts';
 import { editOf, waysOut } from '../../../core/rollout.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { list } from '../../../core/sentences.ts';
 import { type ConditionResult, failed, inProgress } from '../conditions/condition.ts';
+import { conflictRemedy, conflictText, isCertain } from './foreign.ts';
 import { passwordAdvice } from './passwords.ts';
 import { needsManualCheck, whyMoveIsHeld } from './moves.ts';
 import { type Progress, rolloutStates } from './progress.ts';
@@ -24,9 +26,14 @@ export function rolloutCondition(scene: Scene, rollout: Rollout): ConditionResul
   const isTriedAgain = scene.nodesInTurn.some(
     (node) => !rollout.progress.get(node)?.isInconclusive,
   );
+  // An administrator frees each node that the message names, so it names none during a turn.
+  const isBusy = rollout.progress.values().some(isUnderWay);
   const routers = [...rollout.progress]
     .filter(([, { isInconclusive }]) => !(isInconclusive && isTriedAgain))
-    .map(([node, progress]) => ({ node, ...progress }))
+    .map(
+      ([node, progress]): Router =>
+        isBusy && progress.hasConflict ? { node, state: 'Queued' } : { node, ...progress },
+    )
     .toSorted((a, b) => rankOf(a) - rankOf(b));
   const [worst] = routers;
   const [hold] = scene.drafts.flatMap(({ peers }) => whyMoveIsHeld(scene, peers) ?? []);
@@ -42,7 +49,8 @@ export function rolloutCondition(scene: Scene, rollout: Rollout): ConditionResul
     const isLastPath = covers.length > 0 && covers.every((cover) => cover === 'none');
     const cause = `${worst.node} ${worst.because}; see FRRNodeState ${worst.node} and the neighbor`;
     const harm = clauses([harmOf(worst)]);
-    const message = `the rollout is stopped: ${cause}${advice}${harm}; ${waysOut(config, isLastPath)}`;
+    const ways = waysOut(config, isLastPath);
+    const message = `the rollout is stopped: ${cause}${advice}${harm}; ${ways}`;
     return failed(TYPE, 'RolloutStopped', message);
   }
   if (worst.state === 'Held') {
@@ -55,6 +63,20 @@ export function rolloutCondition(scene: Scene, rollout: Rollout): ConditionResul
   const need = worst.state === 'Verifying' ? advice : '';
   return inProgress(TYPE, 'ReplacingSessions', `router by router: ${steps}${need}`);
 }
+
+/** Undefined = no object of someone else conflicts on a router that needs no turn. */
+export function conflictCondition(
+  { config }: Scene,
+  { conflicts, outdated }: Rollout,
+): ConditionResult | undefined {
+  const conflict = conflicts.find((one) => isCertain(one) && !outdated.has(one.node));
+  if (conflict === undefined) return undefined;
+  const message = `${conflictText(conflict)}; ${conflictRemedy(config, conflict)}`;
+  return failed(TYPE, failureReasons.FRRConfiguration, message);
+}
+
+const isUnderWay = ({ state, because, hasConflict }: Progress): boolean =>
+  !hasConflict && (state !== 'Queued' || because !== undefined);
 
 const clauses = (texts: readonly (string | undefined)[]): string =>
   texts.map((text) => (text === undefined ? '' : `; ${text}`)).join('');

@@ -12,7 +12,7 @@ import {
   withSessionsClosed,
 } from '../../../core/routing/node-choice.ts';
 import { isTurnLabel, type Turn, turnLabels, turnsOn } from '../../../core/routing/turn-labels.ts';
-import { areIncompatible } from '../desired/frr-spec.ts';
+import { areIncompatible } from '../../../core/routing/frr-merge.ts';
 import { type DesiredContent, frrLabels } from '../desired/object.ts';
 import type { State } from '../state.ts';
 

@@ -7,7 +7,7 @@ import { type FrrNeighbor, parseFrrSpec } from '../../../core/routing/frr-spec.t
 import { coverOf } from './cover.ts';
 import type { Draft } from './draft.ts';
 import { owedNeighbors } from './neighbors.ts';
-import { obstacleOf, replacesPeers } from './obstacles.ts';
+import { foreignObstacle, obstacleOf, replacesPeers } from './obstacles.ts';
 import { inFallback, type Progress } from './progress.ts';
 import type { Scene } from './scene.ts';
 import { type Target, targetsOf } from './targets.ts';
@@ -68,6 +68,7 @@ function canFallBack(scene: Scene, router: Outdated): boolean {
   const present = scene.objectsOf(node);
   const hasOldSettings = objects.some((old) => present.some((draft) => draft.conflictsWith(old)));
   if (!hasOldSettings || replacesPeers(scene, router)) return false;
+  if (objects.some(({ spec }) => scene.foreign.refuses(node, spec))) return false;
   const old = new Map(neighborsIn(objects).map(({ peer, settings }) => [peer, settings]));
   return neighborsIn(present)
     .filter(({ peer }) => scene.reaches(node, peer))
@@ -100,7 +101,7 @@ function isRetryDue(scene: Scene, router: Outdated): boolean {
   const hasSession = scene.pathsOf(node).length > 0;
   if (isReported && hasSession && lostNeighbors(scene, router).length === 0) return false;
   if (times.has(retried)) times.note(retried);
-  if (!isReported || obstacleOf(scene, router) !== undefined) return false;
+  if (!isReported || foreignObstacle(scene, router) || obstacleOf(scene, router)) return false;
   if (hasSession && coverOf(scene, node) !== 'confirmed') return false;
   if (times.has(retried) && isNeeded(scene, router)) return false;
   times.note(retried);

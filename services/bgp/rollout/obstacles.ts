@@ -1,16 +1,16 @@
 /** What would keep a node from working with its new settings, and is known before it leaves. */
-import { ADVERTISED, isManaged, ONLY_FAMILY } from '../../../core/annotations.ts';
+import { ADVERTISED, ONLY_FAMILY } from '../../../core/annotations.ts';
 import { traitsOf } from '../../../core/events/clouds.ts';
 import { parseJson, property } from '../../../core/json.ts';
 import { labelSelectorOf, pick } from '../../../core/kube-object.ts';
-import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
+import { waysOut } from '../../../core/rollout.ts';
 import { hasHiddenPassword } from '../../../core/routing/managed-object.ts';
 import { foreignAdvertisements } from '../../../core/routing/ownership.ts';
 import { compile } from '../../../core/selector.ts';
-import { areIncompatible } from '../desired/frr-spec.ts';
 import { frrLabels } from '../desired/object.ts';
 import { hasSettings } from '../desired/zones.ts';
 import type { Draft } from './draft.ts';
+import { conflictRemedy, conflictText, isCertain } from './foreign.ts';
 import { adoptedPassword } from './passwords.ts';
 import { whyMoveIsHeld } from './moves.ts';
 import type { Progress } from './progress.ts';
@@ -33,7 +33,6 @@ export function obstacleOf(scene: Scene, router: Router): Progress | undefined {
   const because =
     inlinePassword(router) ??
     adoptedPassword(scene, router.node, router.targets) ??
-    foreignSettings(scene, router) ??
     lostAdvertisements(scene, router);
   return because === undefined ? obstacleInCloud(scene, router) : { state: 'Blocked', because };
 }
@@ -71,16 +70,26 @@ function inlinePassword({ objects }: Router): string | undefined {
   return found && `${found.name} has a password in its spec; use passwordSecret there`;
 }
 
-function foreignSettings({ state }: Scene, { node, objects, targets }: Router): string | undefined {
-  const labels = state.nodes.get(node) ?? {};
-  const other = state
-    .objectsOf('FRRConfiguration')
-    .filter((found) => !isManaged(found) && !objects.some(({ name }) => name === found.name))
-    .filter(({ spec }) => compile(parseFrrSpec(spec).nodeSelector).matches(labels))
-    .filter((found) => !objects.some((draft) => draft.conflictsWith(found)))
-    .find((found) => targets.some(({ spec }) => areIncompatible(spec, found.spec)));
-  const remedy = 'take the node out of its nodeSelector until the edit is applied';
-  return other && `FRRConfiguration ${other.name} gives ${node} the old settings; ${remedy}`;
+/** A conflict that is not certain passes with consent, or if the node has it already. */
+export function foreignObstacle(
+  scene: Scene,
+  { node, objects, targets }: Router,
+): Progress | undefined {
+  const { foreign, config, consent } = scene;
+  const present = objects.flatMap(({ spec }) => foreign.conflicts(node, spec)).map(conflictText);
+  const conflicts = targets.flatMap(({ spec }) => foreign.conflicts(node, spec));
+  const doubts =
+    consent === 'none' ? conflicts.filter((one) => !present.includes(conflictText(one))) : [];
+  const conflict = conflicts.find(isCertain) ?? doubts[0];
+  if (conflict === undefined) return undefined;
+  const detour = `take ${node} out of that object for its turn`;
+  const remedy = `${conflictRemedy(config, conflict)}, or ${detour}`;
+  const override = isCertain(conflict) ? '' : `; ${waysOut(config, false)}`;
+  return {
+    state: 'Blocked',
+    because: `${conflictText(conflict)}; ${remedy}${override}`,
+    hasConflict: true,
+  };
 }
 
 /** A temporary object has only the labels of Sluice. */

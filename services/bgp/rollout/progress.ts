@@ -26,6 +26,8 @@ export interface Progress {
   readonly because?: string;
   /** The node was lost before it could prove or refute the edit, so another one may try. */
   readonly isInconclusive?: boolean;
+  /** Only this node is blocked, by the object of someone else. The others may have their turns. */
+  readonly hasConflict?: boolean;
   /** The node is stopped, because the new settings give it no session with these neighbors. */
   readonly lacks?: readonly string[];
 }
@@ -83,7 +85,9 @@ export function cancelConflictingJoins(scene: Scene): void {
   for (const draft of scene.drafts)
     for (const node of draft.nodes.difference(draft.servedNodes)) {
       const serving = scene.objectsOf(node).filter(({ observedNodes }) => observedNodes.has(node));
-      if (serving.some((other) => other.conflictsWith(draft))) draft.nodes.delete(node);
+      const isRefused = scene.foreign.refuses(node, draft.spec);
+      if (isRefused || serving.some((other) => other.conflictsWith(draft)))
+        draft.nodes.delete(node);
     }
 }
 
@@ -94,6 +98,8 @@ export function joinDestinations(scene: Scene, targets: readonly Target[]): void
     for (const node of nodes.difference(destination.nodes))
       if (!scene.isInFallback(node) && mayJoin(scene, node, destination))
         destination.nodes.add(node);
+      // The other object may have come after the node had left.
+      else if (scene.foreign.refuses(node, destination.spec)) takeBack(scene, node);
   }
 }
 

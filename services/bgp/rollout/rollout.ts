@@ -4,6 +4,7 @@ import { type Group, namesOf } from '../desired/zones.ts';
 import { type Cover, coverOf } from './cover.ts';
 import type { Draft } from './draft.ts';
 import { reviewFallbacks } from './fallback.ts';
+import type { ForeignConflict } from './foreign.ts';
 import { Moves } from './moves.ts';
 import {
   cancelConflictingJoins,
@@ -24,6 +25,8 @@ export interface Rollout {
   readonly progress: ReadonlyMap<string, Progress>;
   /** These are the titles of the groups that keep sessions which the config no longer has. */
   readonly moving: readonly string[];
+  /** The settings of the config have these conflicts with the objects of others. */
+  readonly conflicts: readonly ForeignConflict[];
 }
 
 /** Takes each step that is due, in the drafts of the scene. */
@@ -48,7 +51,10 @@ export function advanceRollout(scene: Scene, groups: readonly Group[]): Rollout 
   const moving = new Set<string>();
   for (const draft of scene.drafts)
     if (moves.finish(draft)) moving.add(titleOf(scene, targets, draft));
-  return { targets, outdated, progress, moving: [...moving] };
+  const conflicts = targets.flatMap(({ nodes, spec }) =>
+    [...nodes].flatMap((node) => scene.foreign.conflicts(node, spec)),
+  );
+  return { targets, outdated, progress, moving: [...moving], conflicts };
 }
 
 /** Returns the title of the group that the object serves, or else its name. */

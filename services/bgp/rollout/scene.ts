@@ -13,6 +13,7 @@ import type { PendingTimes } from '../conditions/condition.ts';
 import type { KeptZone } from '../desired/kept-zones.ts';
 import type { State } from '../state.ts';
 import { Draft } from './draft.ts';
+import { ForeignObjects } from './foreign.ts';
 
 export class Scene {
   readonly state: State;
@@ -23,6 +24,7 @@ export class Scene {
   readonly drafts: Draft[];
   /** The rollout leaves these objects alone. */
   readonly kept: ReadonlyMap<string, KeptZone>;
+  readonly foreign: ForeignObjects;
   readonly ready: ReadonlySet<string>;
   readonly paths: readonly Path[];
   readonly #pathsByNode: ReadonlyMap<string, readonly Path[]>;
@@ -40,6 +42,7 @@ export class Scene {
     this.times = times;
     this.consent = consentOf(config);
     this.drafts = draftsOf(state).filter(({ name }) => !kept.has(name));
+    this.foreign = new ForeignObjects(state);
     this.ready = readyNodes(state);
     this.paths = reportedPaths(state);
     this.#pathsByNode = Map.groupBy(this.paths, ({ node }) => node);

@@ -36,12 +36,25 @@ export function targetOf(scene: Scene, group: Group, home: string): Target {
   };
   const settings = specWith([], { ...group, matchLabels: {}, hosts: [] });
   const temporary = temporaryName(home, settings);
-  const destination = isForeign(scene, home)
-    ? undefined
-    : (claim(scene, home, specWith) ?? claim(scene, temporary, specWith));
+  const destination =
+    isForeign(scene, home) || wouldAddConflict(scene, home, settings)
+      ? undefined
+      : (claim(scene, home, specWith) ?? claim(scene, temporary, specWith));
   const spec = specWith([]);
   const nodes = new Set(nodesOf(state, group));
   return { group, home, spec, peers: peersOf(spec), nodes, destination };
+}
+
+/** A new neighbor reaches all nodes of an object at once, so none of them may refuse it. */
+function wouldAddConflict({ drafts, foreign }: Scene, home: string, spec: string): boolean {
+  return drafts
+    .filter(({ name }) => name === home || name.endsWith(`.${home}`))
+    .filter((draft) => !draft.conflictsWith({ spec }))
+    .some((draft) =>
+      draft.servedNodes
+        .values()
+        .some((node) => foreign.refuses(node, spec) && !foreign.refuses(node, draft.spec)),
+    );
 }
 
 const temporaryName = (home: string, settings: string): string =>

@@ -4,7 +4,7 @@ import { neighborCodes } from '../../../core/routing/turn-labels.ts';
 import { beginClosure } from './closure.ts';
 import { coverOf, hasLostCover } from './cover.ts';
 import type { Draft } from './draft.ts';
-import { obstacleOf, replacesPeers } from './obstacles.ts';
+import { foreignObstacle, obstacleOf, replacesPeers } from './obstacles.ts';
 import { changesPassword } from './passwords.ts';
 import {
   inFallback,
@@ -67,6 +67,8 @@ export class Turns {
     const scene = this.#scene;
     const { node, objects } = router;
     if (!this.#isAlone && isReturning(scene, router)) return { state: 'Held' };
+    const conflict = foreignObstacle(scene, router);
+    if (conflict !== undefined) return conflict;
     // A write that no fact shows may have been refused, so it can always be taken back.
     if (objects.every(({ servedNodes }) => !servedNodes.has(node))) return undefined;
     const obstacle = obstacleOf(scene, router);
@@ -97,7 +99,9 @@ export class Turns {
 
   #hasRoom(router: Outdated, inTurn: readonly string[]): boolean {
     const scene = this.#scene;
-    const states = [...this.#progress.values()].map(({ state }) => state);
+    const states = [...this.#progress.values()]
+      .filter(({ hasConflict }) => !hasConflict)
+      .map(({ state }) => state);
     if (!this.#isObserved || states.includes('Blocked')) return false;
     if (states.includes('Stopped')) return this.#mayTryInstead(router.node, inTurn);
     if (!scene.ready.has(router.node)) return states.every((state) => state === 'Held');

@@ -27,6 +27,10 @@ import {
   textsOf,
 } from '../../../core/kube-object.ts';
 import type { KubeObject } from '../../../core/ports.ts';
+import {
+  MAX_ANNOTATION_LENGTH,
+  sessionAnnotations,
+} from '../../../core/routing/session-annotations.ts';
 import { isObjectName } from '../../../core/selector.ts';
 import { isReady } from './project.ts';
 
@@ -36,7 +40,7 @@ export function configOf(object: KubeObject): BgpConfig {
   const holdTime = textOf(property(bgp, 'holdTime'));
   return {
     ...metadataOf(object),
-    annotations: pick(property(object.metadata, 'annotations'), [ORPHAN_AWS, CONTINUE_ROLLOUT]),
+    annotations: configAnnotationsOf(object),
     localASN: integerOf(property(bgp, 'localASN')),
     livenessDetection: textOf(property(bgp, 'livenessDetection')) || 'bgp-keepalive',
     connectTime: textOf(property(bgp, 'connectTime')),
@@ -48,6 +52,15 @@ export function configOf(object: KubeObject): BgpConfig {
     aws: awsOf(property(spec, 'aws')),
     status: observedStatusOf(object['status']),
   };
+}
+
+/** A value keeps one character beyond the limit, so that bgp can tell that it is too long. */
+function configAnnotationsOf({ metadata }: KubeObject): BgpConfig['annotations'] {
+  const keys = [ORPHAN_AWS, CONTINUE_ROLLOUT, ...sessionAnnotations];
+  const found = Object.entries(pick(property(metadata, 'annotations'), keys));
+  return Object.fromEntries(
+    found.map(([key, text]) => [key, text.slice(0, MAX_ANNOTATION_LENGTH + 1).toWellFormed()]),
+  );
 }
 
 /** A value that is no name may be the password itself, which must not be on the log. */

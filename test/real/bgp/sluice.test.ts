@@ -152,7 +152,7 @@ describeRealBgp('Sluice with real FRR', function (ground) {
     await system.untilPhase('cudnbgpconfigs', 'cluster', 'Ready');
   });
 
-  it('names the node for which the webhook denies an FRRConfiguration', async () => {
+  it('names the node for which the webhook would deny an FRRConfiguration', async () => {
     await system.api.apply({ ...theirs });
     const neighbors = [{ address: '10.0.2.9', asn: 64_601 }];
     const rival = frrConfiguration('rival', { bgp: { routers: [{ asn: localAsn, neighbors }] } });
@@ -164,7 +164,7 @@ describeRealBgp('Sluice with real FRR', function (ground) {
     await untilCondition(
       'FRRConfigurationApplied',
       'ApplyFailed',
-      /is denied: .*for node worker-2/,
+      /theirs conflicts on worker-2: .*asn 64600/,
     );
     await assertFewWrites();
     for (const address of [first, second])

@@ -6,7 +6,7 @@ import { differingField } from '../../../core/events/apis.ts';
 import { editOf } from '../../../core/rollout.ts';
 import { hostsInTurn } from '../../../core/routing/turn-labels.ts';
 import { configSpecProblem } from '../../../services/bgp/conditions/spec.ts';
-import { areIncompatible } from '../../../services/bgp/desired/frr-spec.ts';
+import { areIncompatible } from '../../../core/routing/frr-merge.ts';
 import { cloudConfigurationOf } from '../../../services/watcher/objects/project-beta.ts';
 import { configOf } from '../../../services/watcher/objects/project-bgp.ts';
 import { BgpBench } from './bench.ts';
