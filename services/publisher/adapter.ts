@@ -180,6 +180,7 @@ async function write(cluster: Cluster, action: WriteAction, signal: AbortSignal)
     answer = await cluster.request(request, signal);
     const classified = classify(answer, request.method);
     if (classified.result === 'done') continue;
+    if (request === action.optional && !deservesRetry(classified, action)) continue;
     if (await cameTooLate(cluster, action, answer, signal))
       return { result: 'stale', failing: '', answer };
     return checkCrd(cluster, action, { ...classified, answer }, signal);
@@ -191,6 +192,11 @@ async function write(cluster: Cluster, action: WriteAction, signal: AbortSignal)
   const dropped: Attempt = { result: 'failed', failing: 'invalid', answer: { ...answer, message } };
   return checkCrd(cluster, action, dropped, signal);
 }
+
+const MAX_OPTIONAL_RETRIES: number = 2;
+
+const deservesRetry = ({ result }: Classified, { failed }: WriteAction): boolean =>
+  result === 'failed' && failed < MAX_OPTIONAL_RETRIES;
 
 const OWN_POLICY = /ValidatingAdmissionPolicy '[^']*-publisher-/;
 

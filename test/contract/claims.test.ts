@@ -1,5 +1,6 @@
-/** No claim causes a duplicate mark: rule 10 of docs/dev/built-in-controller.md. */
+/** No claim causes a duplicate mark or blocks its successor: docs/dev/built-in-controller.md. */
 import assert from 'node:assert/strict';
+import { EGRESS_ASSIGNABLE } from '../../core/annotations.ts';
 import {
   claimObject,
   claimsIn,
@@ -12,6 +13,7 @@ import { whichManager } from '../../dev/ovnkube/choice.ts';
 import { assignable, Site } from '../cluster/beside-site.ts';
 import { patientProbes } from '../cluster/beside-steps.ts';
 import { steps } from '../hooks.ts';
+import { Pod } from '../worlds/pod.ts';
 
 for (const way of ['assist', 'pools', 'never'] as const)
   describe(`a claim in the way ${way}, with ${whichManager}`, function () {
@@ -48,6 +50,13 @@ for (const way of ['assist', 'pools', 'never'] as const)
       const isDone = () => markOf(namespace) !== undefined && nodes()?.sort().join() === 'a,b';
       await site.until('it has nodes and a mark', isDone, 30_000);
       return markOf(namespace);
+    }
+
+    function sourcesOfPodIn(namespace: string): readonly string[] {
+      const pod = new Pod(namespace, ['a', 'b']);
+      for (const { type, object } of site.egressIPs.history)
+        pod.observe(object.metadata.name, type === 'DELETED' ? undefined : object);
+      return pod.sources;
     }
 
     it('is Ready while the manager runs', async () => {
@@ -91,5 +100,26 @@ for (const way of ['assist', 'pools', 'never'] as const)
       await claim('later');
       assert.equal(await markWhenReady('later'), '50002');
       await site.untilAtRest();
+    });
+
+    it('leaves its pods to a claim of another name, whose address then moves twice', async () => {
+      await site.post(ranges, rangeObject('single', ['10.0.3.16/28']));
+      await site.api.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } });
+      const old = claimObject('shop', 'old', { range: 'single' });
+      const next = claimObject('shop', 'next', { range: 'single' });
+      await site.post(claimsIn('shop'), old);
+      await untilClaim(site.api, old);
+      await site.api.delete(`${claimsIn('shop')}/old`);
+      await site.post(claimsIn('shop'), next);
+      const [address = ''] = await untilClaim(site.api, next);
+      const host = (): string => site.placements.get(address) ?? '';
+      await site.until('it has a node', () => host() !== '', 30_000);
+      for (let move = 0; move < 2; move++) {
+        const from = host();
+        await site.label(from, { [EGRESS_ASSIGNABLE]: null });
+        await site.until('it has moved', () => !['', from].includes(host()), 30_000);
+        assert.deepEqual(sourcesOfPodIn('shop'), [address]);
+        await site.label(from, assignable);
+      }
     });
   });

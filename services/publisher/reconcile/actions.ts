@@ -20,6 +20,8 @@ export interface Precondition {
 export interface WriteRequests {
   /** In order; the first that fails ends the action. */
   readonly requests: readonly KubeRequest[];
+  /** The action goes on without this request if it is refused, or keeps failing. */
+  readonly optional?: KubeRequest;
   readonly preconditions?: readonly Precondition[];
   /**
    * The object is read after the preconditions. If it exists, these are sent in place of

@@ -158,12 +158,32 @@ export class ClaimEgressIP extends ClaimTarget<Shape> {
   #deletion({ uid: claimUid, egressIPUid: uid }: ClaimDecided): ClaimStep {
     const requests = [deleteRequest(this.path, uid)];
     const isMet = (claim: unknown): boolean => claim === undefined || uidOf(claim) === claimUid;
-    const requestsFor = (current: unknown): readonly KubeRequest[] | undefined =>
-      this.#isOwn(current, uid) ? requests : undefined;
+    const release = releaseOfPods(this.path, uid);
+    const requestsFor = (current: unknown): readonly KubeRequest[] | undefined => {
+      if (!this.#isOwn(current, uid)) return undefined;
+      const isReleased = same(selectorIn(property(current, 'spec', 'podSelector')), NO_POD);
+      return isReleased ? requests : [release, ...requests];
+    };
     const preconditions = [{ path: claimPath(this.name), isMet }];
-    return { uid, content: '', write: { requests, preconditions, requestsFor } };
+    return { uid, content: '', write: { requests, optional: release, preconditions, requestsFor } };
   }
 }
+
+/** It contradicts itself, so no tenant can label a pod to match it. */
+const NO_POD: LabelSelector = {
+  matchLabels: {},
+  matchExpressions: [
+    { key: 'sluice.dev/no-pod', operator: 'Exists', values: [] },
+    { key: 'sluice.dev/no-pod', operator: 'DoesNotExist', values: [] },
+  ],
+};
+
+/** Otherwise nodes remember the deleted EgressIP, and refuse its pods the next one (ADR 78). */
+const releaseOfPods = (path: string, uid: string): KubeRequest =>
+  jsonPatch(path, [
+    { op: 'test', path: '/metadata/uid', value: uid },
+    { op: 'add', path: '/spec/podSelector', value: selectorBody(NO_POD) },
+  ]);
 
 const uidOf = (object: unknown): unknown => property(object, 'metadata', 'uid');
 
