@@ -84,3 +84,6 @@ const clouds: ReadonlySet<string> = new Set(['AWS', 'Azure', 'GCP', 'OpenStack']
 /** Whether addresses must be requested from the cloud (rule E6). */
 export const isCloud = (platform: string | undefined): boolean =>
   platform !== undefined && clouds.has(platform);
+
+/** A move on a cloud takes tens of seconds, so by default a shorter silence causes none. */
+export const MIN_CLOUD_SILENCE_MS: number = 5_000;

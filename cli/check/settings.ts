@@ -1,6 +1,7 @@
 /** Whether the settings for egress nodes and probes fit the cluster. */
 import { type Finding, ok, type Platform, unread, warning } from '../../analysis/check.ts';
 import { EGRESS_ASSIGNABLE, type Labels, REMOVED_LABEL } from '../../core/annotations.ts';
+import { MIN_CLOUD_SILENCE_MS } from '../../core/cloud-private-ip.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { NODES, OPERATOR_NETWORKS } from '../../core/kinds.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
@@ -26,13 +27,13 @@ const TIMEOUT_FIELD: string = 'reachabilityTotalTimeoutSeconds';
 
 export async function settingFindings(
   get: Get,
-  platform: Pick<Platform, 'isOpenShift' | 'isHosted'>,
+  platform: Pick<Platform, 'isOpenShift' | 'isHosted' | 'isCloud'>,
   settings: Settings,
 ): Promise<readonly Finding[]> {
   const { name } = settings.way;
   const findings = await Promise.all([
     name === 'assist' ? newNodesFinding(get, platform.isHosted, settings) : undefined,
-    name !== 'never' && platform.isOpenShift ? timeoutFinding(get, settings) : undefined,
+    name !== 'never' && platform.isOpenShift ? timeoutFinding(get, platform.isCloud, settings) : undefined,
   ]);
   return findings.filter((finding) => finding !== undefined);
 }
@@ -66,7 +67,7 @@ async function newNodesFinding(
 }
 
 /** An administrator who has made the platform's probes patient expects that of Sluice's, too. */
-async function timeoutFinding(get: Get, settings: Settings): Promise<Finding | undefined> {
+async function timeoutFinding(get: Get, isCloud: boolean, settings: Settings): Promise<Finding | undefined> {
   const check = 'timeout of probes';
   const network = await get(`${OPERATOR_NETWORKS}/cluster`);
   if (network.status !== 200 && network.status !== 404) return unread(check, network);
@@ -75,7 +76,8 @@ async function timeoutFinding(get: Get, settings: Settings): Promise<Finding | u
   if (typeof seconds !== 'number') return undefined;
   const probes = settings.probesPath === undefined ? undefined : await get(settings.probesPath);
   if (probes !== undefined && probes.status !== 200) return unread(check, probes);
-  const own = ownTimeout(settings.env ?? {}, textOf(property(probes?.body, 'data', 'probes.yaml')));
+  const file = textOf(property(probes?.body, 'data', 'probes.yaml'));
+  const own = ownTimeout(settings.env ?? {}, file, isCloud);
   const theirs = `${TIMEOUT_FIELD} is ${seconds}`;
   if (own === 0) return ok(check, `${theirs}, and Sluice does not probe`);
   if (seconds === 0 && settings.way.name === 'assist') {
@@ -94,9 +96,10 @@ async function timeoutFinding(get: Get, settings: Settings): Promise<Finding | u
 }
 
 /** In seconds; 0 = Sluice does not probe. The watcher also ignores an invalid file. */
-function ownTimeout(env: Labels, file: string): number {
+function ownTimeout(env: Labels, file: string, isCloud: boolean): number {
   const usual = tuningOf(readConfig({}));
-  const seconds = Number(env['SLUICE_PROBE_TIMEOUT'] || usual.deadlineMs / 1_000);
+  const usualMs = isCloud ? MIN_CLOUD_SILENCE_MS : usual.deadlineMs;
+  const seconds = Number(env['SLUICE_PROBE_TIMEOUT'] || usualMs / 1_000);
   if (env['SLUICE_PROBES'] === 'off' || seconds === 0) return 0;
   const tuned = settingsOf(file, { ...usual, deadlineMs: seconds * 1_000 }, () => {});
   return 'problem' in tuned ? seconds : tuned.deadlineMs / 1_000;

@@ -10,7 +10,10 @@ import { environment, readTable, type ValuesOf } from './schema.ts';
 type Environment = ValuesOf<typeof environment>;
 
 /** With a timeout of 0, as upstream's egressip-reachability-total-timeout, `probes` is 'off'. */
-export type Config = Omit<Environment, 'probeCount'> & { readonly probePort: number };
+export type Config = Omit<Environment, 'probeCount'> & {
+  readonly probePort: number;
+  readonly isProbeDeadlineSet: boolean;
+};
 
 export type LogLevel = Config['logLevel'];
 
@@ -47,7 +50,9 @@ export function readConfig(env: Readonly<Record<string, string | undefined>>): C
   const { probeCount: _, ...values } = read.values;
   const probes = values.probeDeadlineMs === 0 ? 'off' : values.probes;
   const probePort = values.probePort ?? defaultPort[probes];
-  return { ...values, probes, probePort, probeGraceMs: graceOf(read.values, given) };
+  const isProbeDeadlineSet = environment.probeDeadlineMs.name in given;
+  const probeGraceMs = graceOf(read.values, given);
+  return { ...values, probes, probePort, probeGraceMs, isProbeDeadlineSet };
 }
 
 function graceOf(settings: Environment, given: Readonly<Record<string, unknown>>): number {

@@ -15,10 +15,11 @@ import { probeFile, readTable } from './schema.ts';
 /** What may be changed without a restart. */
 export type ProbeSettings = Readonly<
   Record<Exclude<keyof typeof probeFile, 'count' | 'isolationShare'>, number>
-> & { readonly isolationShare: number | undefined };
+> & { readonly isolationShare: number | undefined; readonly isDeadlineSet?: boolean };
 
 export const tuningOf = (config: Config): ProbeSettings => ({
   deadlineMs: config.probeDeadlineMs,
+  isDeadlineSet: config.isProbeDeadlineSet,
   intervalMs: config.probeIntervalMs,
   graceMs: config.probeGraceMs,
   recoveries: config.probeRecoveries,
@@ -97,7 +98,11 @@ export function readProbeSettings(
   if ('problems' in read) throw new ProbeFileError(read.problems.join('; '));
   const { count, ...given } = read.values;
   const named = Object.entries(given).filter(([, value]) => value !== undefined);
-  const settings: ProbeSettings = { ...usual, ...Object.fromEntries(named) };
+  const settings: ProbeSettings = {
+    ...usual,
+    ...Object.fromEntries(named),
+    ...(given.deadlineMs !== undefined && { isDeadlineSet: true }),
+  };
   if (count === undefined) return settings;
   // Today's default interval would shorten the time that the count stood for.
   const intervalMs = given.intervalMs ?? Math.max(usual.intervalMs, OLD_INTERVAL_MS);

@@ -188,7 +188,7 @@ export const environment = {
   ),
   probeDeadlineMs: setting(
     'SLUICE_PROBE_TIMEOUT',
-    'How long a probe waits for its answer.',
+    'How long a probe waits for its answer. Unless it is set, a cloud node may be silent for 5 s.',
     secondsText(0, 60, ', 0 = off'),
     '1',
   ),

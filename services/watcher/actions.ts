@@ -8,6 +8,8 @@ import type { Beside } from '../../core/ways.ts';
 export interface Tuning {
   /** A node that answers nothing for so long, on either path, is down. */
   readonly deadlineMs: number;
+  /** The user has chosen `deadlineMs`, so it also holds on a cloud. */
+  readonly isDeadlineSet?: boolean;
   /** How often each node is probed; more rarely in a very large cluster. */
   readonly intervalMs: number;
   /** How long an agent may be away while its host is alive, or while nobody knows. */

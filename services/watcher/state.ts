@@ -1,5 +1,5 @@
 /** What the watcher knows: the observed cluster, the facts on the log, and possible differences. */
-import { isCloud } from '../../core/cloud-private-ip.ts';
+import { isCloud, MIN_CLOUD_SILENCE_MS } from '../../core/cloud-private-ip.ts';
 import type { Fact, Node, Reachability } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import type { Action, Settings, Tuning } from './actions.ts';
@@ -155,6 +155,11 @@ export class State {
   get takingOver(): boolean {
     if (this.reported.has('sync/cluster')) return false;
     return [...this.egressIPs.objects.values()].some(({ items }) => items.length > 0);
+  }
+
+  get minSilenceMs(): number {
+    const platform = this.platform ?? this.reportedPlatform()?.platform;
+    return isCloud(platform) && !this.settings.isDeadlineSet ? MIN_CLOUD_SILENCE_MS : 0;
   }
 
   nodesWithAddresses(): ReadonlySet<string> {

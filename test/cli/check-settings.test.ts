@@ -11,12 +11,13 @@ interface Case {
   readonly file?: string;
   readonly way?: WayName;
   readonly isHosted?: boolean;
+  readonly isCloud?: boolean;
   readonly nodes?: readonly object[];
   readonly forbidden?: RegExp;
 }
 
 async function findingsIn(given: Case): Promise<string> {
-  const { env = {}, way = 'assist', isHosted = false } = given;
+  const { env = {}, way = 'assist', isHosted = false, isCloud = false } = given;
   const egressIPConfig = { reachabilityTotalTimeoutSeconds: given.seconds };
   const bodies: Readonly<Record<string, object>> = {
     '/apis/operator.openshift.io/v1/networks/cluster': {
@@ -34,7 +35,7 @@ async function findingsIn(given: Case): Promise<string> {
       message: '',
       retryAfterMs: 0,
     }),
-    { isOpenShift: true, isHosted },
+    { isOpenShift: true, isHosted, isCloud },
     { way: wayOf(way), env, probesPath: '/probes' },
   );
   return findings.map(({ state, detail, advice }) => `${state}: ${detail}; ${advice}`).join('\n');
@@ -50,6 +51,7 @@ const egressNodes: readonly object[] = [
 const cases: Readonly<Record<string, readonly [Case, RegExp]>> = {
   'the defaults': [{}, /^$/],
   'a raised timeout': [{ seconds: 5 }, /^warning: .* is 5, .* 1 s; .*probeSettings.timeout=5$/],
+  'that timeout on a cloud': [{ seconds: 5, isCloud: true }, /^ok: .* waits 5 s/],
   'a platform that does not probe': [
     { seconds: 0, way: 'pools' },
     /^warning: .*SLUICE_PROBES=off$/,

@@ -42,6 +42,7 @@ describe('the settings', () => {
       probes: 'grpc',
       probePort: 9107,
       probeDeadlineMs: 1000,
+      isProbeDeadlineSet: false,
       probeHostPort: 9107,
       probeHostCidrs: [],
       probeIntervalMs: 1000,

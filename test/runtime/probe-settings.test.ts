@@ -21,6 +21,7 @@ describe('the file with probe settings', () => {
     assert.deepEqual(readProbeSettings('{"interval": 2.5, "grace": 20}', usual), expected);
     const all = 'timeout: 0.5\ninterval: 10\ngrace: 30\nrecoveries: 2\nisolationShare: 80';
     assert.deepEqual(readProbeSettings(all, usual), {
+      isDeadlineSet: true,
       deadlineMs: 500,
       intervalMs: 10_000,
       graceMs: 30_000,

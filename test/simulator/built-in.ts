@@ -74,7 +74,8 @@ export class BuiltIn {
     const cluster = this.#behindWebhook(clusterOf(api, process, true));
     const prober = proberOf(ports, process, faults, network);
     const probing = plan.shape.probing === 'off' ? ({ probing: 'off' } as const) : {};
-    const settings = { ...probing, obeysSelectors: plan.shape.drains === 'obeyed' };
+    const { cloud, drains } = plan.shape;
+    const settings = { ...probing, cloud, obeysSelectors: drains === 'obeyed' };
     const live = async (): Promise<void> => {
       const controller = new BuiltInController({ cluster, clock: openClock(), prober }, settings);
       this.#controller = controller;

@@ -101,6 +101,9 @@ export const FIRST_ROLLOUT_SEED = 5_000_000;
 /** From this seed on the traffic in assist is compared with that of a twin without Sluice. */
 export const FIRST_TWIN_SEED = 6_000_000;
 
+/** From this seed on the twins have a slow cloud. */
+export const FIRST_CLOUD_TWIN_SEED = 6_500_000;
+
 /** On bare metal, with the platform's CRD, which has no status subresource. */
 const besideOf = (seed: number): Partial<Shape> =>
   (hasReturns(seed) ? seed % 2 === 0 : seed < FIRST_BESIDE_SEED || seed >= FIRST_CLOUD_SEED)
@@ -110,7 +113,8 @@ const besideOf = (seed: number): Partial<Shape> =>
 /** `keep` = which of the shares and steps remain, counted through; all without it. */
 export function planOf(seed: number, keep?: ReadonlySet<number>): Plan {
   const random = draw(seed, 'plan');
-  if (seed >= FIRST_TWIN_SEED) return only(keep, twinsOf(seed, random));
+  if (seed >= FIRST_TWIN_SEED)
+    return only(keep, twinsOf(seed, random, seed >= FIRST_CLOUD_TWIN_SEED));
   const shape = { ...shapeOf(random), routing: 'none' as Shape['routing'], ...besideOf(seed) };
   if (seed >= FIRST_ROLLOUT_SEED) return only(keep, rolloutsOf(seed, shape, random));
   if (seed >= FIRST_CLAIM_SEED) return only(keep, claimsOf(seed, shape, random));

@@ -40,7 +40,7 @@ function* undatedIn(state: State): Generator<string> {
     lanes.retry.queue.has(target);
   for (const egressIP of egressIPs.values())
     if (isLate(state, egressIP) && !isDated(egressIP)) yield egressIP.title;
-  for (const target of cloudConfigs.all())
+  for (const target of state.mayWrite('cloud') ? cloudConfigs.all() : [])
     if (cloudStep(state, target) !== undefined && !isDated(target)) yield target.title;
   for (const target of bgpObjects.all())
     if (objectStep(bgpObjects, target) !== undefined && !isDated(target)) yield target.title;

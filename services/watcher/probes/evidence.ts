@@ -15,11 +15,13 @@ export interface Evidence {
   readonly needsApiServer: boolean;
   /** Of the nodes that seem to work, each has answered a probe that began then or later. */
   readonly checkedMs: number;
+  /** A shorter silence may be a pause, which costs less than a move. */
+  readonly minSilenceMs: number;
 }
 
 export function judge(
   node: ProbedNode,
-  { nodes: all, apiServer, nowMs, needsApiServer, checkedMs }: Evidence,
+  { nodes: all, apiServer, nowMs, needsApiServer, checkedMs, minSilenceMs }: Evidence,
   settings: Settings,
 ): Verdict {
   const { silentMs } = node;
@@ -30,15 +32,21 @@ export function judge(
   if (isOverdue(node, nowMs, settings)) return 'unreachable';
   // Without another node that answers, there is nowhere to go, and no hurry.
   if (!node.isSilent || others === 0) return 'suspect';
+  if (mayBePaused(node, minSilenceMs)) return 'suspect';
   // Its addresses must not move before it is known which nodes have failed with it.
   return checkedMs >= silentMs ? 'unreachable' : 'unknown';
 }
 
 /** Judges a node that hosts addresses and has no result yet, as after a loss of the log. */
-export function judgeFirst(node: ProbedNode, nowMs: number, settings: Settings): Verdict {
+export function judgeFirst(node: ProbedNode, { nowMs, minSilenceMs }: Evidence, settings: Settings): Verdict {
   if (node.isHostAwaited) return 'unknown';
-  return node.isSilentOnBoth || isOverdue(node, nowMs, settings) ? 'unreachable' : 'suspect';
+  const isDead = node.isSilentOnBoth && !mayBePaused(node, minSilenceMs);
+  return isDead || isOverdue(node, nowMs, settings) ? 'unreachable' : 'suspect';
 }
+
+/** The silence is proven only until the last question. A mere router has no address to lose. */
+const mayBePaused = ({ agent, silentMs = 0, isOnlyRouter }: ProbedNode, minMs: number): boolean =>
+  !isOnlyRouter && agent.lastAskedMs - silentMs < minMs;
 
 const isOverdue = ({ failingMs }: ProbedNode, nowMs: number, { graceMs }: Settings): boolean =>
   nowMs - (failingMs ?? nowMs) >= graceMs;

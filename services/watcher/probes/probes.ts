@@ -21,9 +21,10 @@ import { Sweep, SWEEP_STEP_MS } from './sweep.ts';
 
 type Probed = Extract<Input, { readonly kind: 'Probed' }>;
 
-/** The addresses that a wrong first result would cost. */
+/** The addresses that a wrong result would cost. */
 interface Assignments {
   readonly takingOver: boolean;
+  readonly minSilenceMs: number;
   nodesWithAddresses(): ReadonlySet<string>;
 }
 
@@ -302,8 +303,9 @@ export class Probes {
     // The first answers show together whether the prober works at all.
     const isFirstRound = nodes.some((node) => node.isAwaited(nowMs, settings));
     const { needsApiServer } = isolation;
-    const evidence = { ...found, needsApiServer, checkedMs: this.#checkedMs(nodes) };
-    const first = this.#firstVerdicts(isFirstRound ? [] : failing, assignments);
+    const { minSilenceMs } = assignments;
+    const evidence = { ...found, needsApiServer, minSilenceMs, checkedMs: this.#checkedMs(nodes) };
+    const first = this.#firstVerdicts(isFirstRound ? [] : failing, assignments, evidence);
     // The other components need not wait for the end of a grace time.
     for (const [{ name }, verdict] of first) if (verdict === 'suspect') this.#new.delete(name);
     const verdicts = failing.map((one) => first.get(one) ?? this.#verdictOn(one, evidence));
@@ -343,6 +345,7 @@ export class Probes {
   #firstVerdicts(
     failing: readonly ProbedNode[],
     assignments: Assignments,
+    evidence: Evidence,
   ): ReadonlyMap<ProbedNode, Verdict> {
     const nodes = failing.filter(({ reachable }) => reachable === undefined);
     if (nodes.length === 0) return new Map();
@@ -353,7 +356,7 @@ export class Probes {
       const wasAskedInIsolation = isolated || node.agent.lastAskedMs < endedMs;
       if (wasAskedInIsolation && takingOver) return 'unknown';
       if (!withAddresses.has(node.name)) return 'unreachable';
-      return wasAskedInIsolation ? 'suspect' : judgeFirst(node, this.#nowMs, this.settings);
+      return wasAskedInIsolation ? 'suspect' : judgeFirst(node, evidence, this.settings);
     };
     return new Map(nodes.map((node) => [node, verdictOn(node)]));
   }

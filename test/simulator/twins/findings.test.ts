@@ -54,4 +54,11 @@ describe('assist is no worse than no Sluice', () => {
       at(20, 'firewall hides a node from the manager', 'n2'),
       at(40, 'firewall hides a node from Sluice', 'n1'),
     ));
+
+  for (const pauseMs of [3_000, 4_900])
+    it(`when a node on a cloud pauses for ${pauseMs} ms`, () =>
+      assertHarmless(
+        { cloudCallMs: 10_000 },
+        { ...at(22, 'node loses its network but stays Ready', 'n1'), toMs: 22_000 + pauseMs },
+      ));
 });

@@ -4,7 +4,7 @@
  */
 import type { Simulation } from '../simulation.ts';
 import { TICK_MS } from './kubernetes.ts';
-import { CALM_MS, type Fault } from './scenario.ts';
+import { CALM_MS, type Fault, MAX_PAUSE_MS } from './scenario.ts';
 
 /** One twin at one moment. */
 export interface Sample {
@@ -52,9 +52,16 @@ export function judgeTwins(state: Simulation, twins: Twins): void {
 const periodOf = (faults: readonly Fault[], atMs: number): number =>
   faults.flatMap(({ fromMs, toMs }) => [fromMs, toMs]).filter((ms) => ms <= atMs).length;
 
+/** On a cloud, a move also takes two calls. Only a fault that outlasts a pause may cause one. */
+function cloudTimeOfMoves({ shape }: Simulation, faults: readonly Fault[], atMs: number): number {
+  const lasting = faults.filter(({ fromMs, toMs }) => Math.min(toMs, atMs) - fromMs > MAX_PAUSE_MS);
+  return lasting.length * 2 * (shape.twins?.cloudCallMs ?? 0);
+}
+
 function compareTraffic(state: Simulation, twins: Twins, egressIP: string): void {
   const lostMs = new Map<number, number>();
   const seen = new Set<string>();
+  let inCloudMs = 0;
   for (const [index, sample] of twins.assisted.entries()) {
     const twin = twins.without[index];
     if (twin === undefined || sample.atMs < CALM_MS) continue;
@@ -64,6 +71,11 @@ function compareTraffic(state: Simulation, twins: Twins, egressIP: string): void
     const allowance = allowanceFor(sample, past, egressIP, state.shape.nodes);
     seen.add(allowance ?? 'a move cost traffic');
     if (allowance !== undefined) continue;
+    const isUnassigned = sample.hosts.get(egressIP)?.length === 0;
+    if (isUnassigned && inCloudMs < cloudTimeOfMoves(state, twins.faults, sample.atMs)) {
+      inCloudMs += TICK_MS;
+      continue;
+    }
     const period = periodOf(twins.faults, sample.atMs);
     lostMs.set(period, (lostMs.get(period) ?? 0) + TICK_MS);
   }

@@ -33,19 +33,23 @@ export interface Layout {
   readonly managerNode: string;
   /** These are the addresses of each EgressIP. */
   readonly egressIPs: readonly (readonly string[])[];
+  /** Each call of the cloud takes this long; absent = there is no cloud. */
+  readonly cloudCallMs?: number;
 }
 
 export const CONTROL_PLANE: readonly string[] = ['n7', 'n8', 'n9'];
 
 /** The faults begin when everything runs. */
 export const CALM_MS = 20_000;
+/** On a cloud, a fault that ends within this time must cause no move. */
+export const MAX_PAUSE_MS: number = 4_900;
 const CHAOS_MS = 150_000;
 /** This is longer than Sluice may borrow a label. */
 const AFTERMATH_MS = 130_000;
 
 export function twinPlan(seed: number, twins: Layout, steps: readonly Step[] = []): Plan {
   const shape: Shape = {
-    cloud: false,
+    cloud: twins.cloudCallMs !== undefined,
     movesInPlace: false,
     statusSubresource: false,
     probing: 'grpc',
@@ -59,8 +63,8 @@ export function twinPlan(seed: number, twins: Layout, steps: readonly Step[] = [
   return { seed, shape, shares: [], steps, chaosMs: CALM_MS + CHAOS_MS + AFTERMATH_MS };
 }
 
-export function twinsOf(seed: number, random: Draw): Plan {
-  const layout = layoutOf(random);
+export function twinsOf(seed: number, random: Draw, hasCloud: boolean): Plan {
+  const layout = layoutOf(random, hasCloud);
   const kinds = [...twinFaults, 'node dies', 'firewall hides a node from Sluice'] as const;
   const withinMs = random.one([15_000, 60_000, CHAOS_MS]);
   const steps = Array.from({ length: random.between(1, 6) }, () => ({
@@ -72,12 +76,12 @@ export function twinsOf(seed: number, random: Draw): Plan {
   return twinPlan(seed, layout, steps);
 }
 
-function layoutOf(random: Draw): Layout {
+function layoutOf(random: Draw, hasCloud: boolean): Layout {
   const length = random.one([1, 2, 2, 2, 3, 3, 4, 5, 6]);
   const egressNodes = Array.from({ length }, (_, index) => `n${index + 1}`);
   const all = [...egressNodes, ...CONTROL_PLANE];
   const preferred = random.one([all, all, CONTROL_PLANE, ['n7', 'n1', 'n8']]);
-  const secondary = random.some(egressNodes);
+  const secondary = hasCloud ? [] : random.some(egressNodes);
   const egressIPs = Array.from({ length: random.between(1, 4) }, (_, index) => {
     const network = secondary.length > 0 && random.chance(0.25) ? '10.1.0' : '10.0.0';
     const hosts = [0, 1, 2].slice(0, random.one([1, 1, 2, 3]));
@@ -89,6 +93,7 @@ function layoutOf(random: Draw): Layout {
     sluiceNodes: preferred.slice(0, random.one([1, 3])),
     managerNode: random.one(random.chance(0.8) ? CONTROL_PLANE : egressNodes),
     egressIPs,
+    ...(hasCloud && { cloudCallMs: random.one([3_000, 10_000, 30_000]) }),
   };
 }
 
@@ -97,12 +102,13 @@ export const isTwinFault = (kind: string): kind is TwinFault =>
 
 export function faultsOf(steps: readonly Step[], layout: Layout): readonly Fault[] {
   const probers = [...layout.sluiceNodes.slice(0, 2), layout.managerNode];
+  const pausesMs = layout.cloudCallMs === undefined ? [] : [MAX_PAUSE_MS, MAX_PAUSE_MS];
   return steps.flatMap(({ kind, seed, afterMs }) => {
     if (!isTwinFault(kind)) return [];
     const random = draw(seed, kind);
     const node = random.one(random.chance(0.85) ? layout.egressNodes : probers);
     const isForGood = kind === 'Sluice stops for good' || random.chance(0.4);
-    const longestMs = random.one([20_000, 120_000]);
+    const longestMs = random.one([...pausesMs, 20_000, 120_000]);
     const toMs = isForGood ? Infinity : afterMs + random.between(500, longestMs);
     return { kind, node, peer: random.one(probers), fromMs: afterMs, toMs };
   });

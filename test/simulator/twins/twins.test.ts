@@ -1,17 +1,19 @@
 /** Random faults in a cluster with Sluice in assist, and in its twin without Sluice. */
 import { assertNoneFailed, assertSometimes } from '../passing.ts';
-import { FIRST_TWIN_SEED } from '../plan.ts';
+import { FIRST_CLOUD_TWIN_SEED, FIRST_TWIN_SEED } from '../plan.ts';
 import { simulateMany } from '../threads.ts';
 
 /** `make simulate FROM=6000000` runs more of them. */
-const SEEDS = 40;
+const SEEDS = 20;
 
 describe('twin runs', function () {
   this.timeout(600_000);
 
-  it('show that an EgressIP that works without Sluice also works with it', async () => {
-    const tally = await simulateMany(FIRST_TWIN_SEED, SEEDS);
-    assertNoneFailed(tally);
-    assertSometimes(tally, ['Sluice saved traffic']);
-  });
+  const firstSeeds = { 'bare metal': FIRST_TWIN_SEED, 'a cloud': FIRST_CLOUD_TWIN_SEED };
+  for (const [platform, first] of Object.entries(firstSeeds))
+    it(`show that what works without Sluice also works with it, on ${platform}`, async () => {
+      const tally = await simulateMany(first, SEEDS);
+      assertNoneFailed(tally);
+      assertSometimes(tally, ['Sluice saved traffic']);
+    });
 });

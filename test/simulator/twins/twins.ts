@@ -10,7 +10,7 @@ import { readEgressIP, readNode } from '../truth.ts';
 import { Fabric } from './fabric.ts';
 import { judgeTwins, type Sample } from './judge.ts';
 import { Kubernetes, TICK_MS } from './kubernetes.ts';
-import { CONTROL_PLANE, type Fault, type Layout } from './scenario.ts';
+import { CALM_MS, CONTROL_PLANE, type Fault, type Layout } from './scenario.ts';
 
 export async function playTwins(
   plan: Plan,
@@ -37,7 +37,7 @@ async function play(
   faults: readonly Fault[],
   hasSluice: boolean,
 ): Promise<readonly Sample[]> {
-  const { scheduler, server, ports, plan } = state;
+  const { scheduler, server, ports, plan, cloud } = state;
   const fabric = new Fabric(faults, () => scheduler.nowMs - BEGINNING_MS);
   const kubernetes = new Kubernetes(state, fabric, layout, hasSluice);
   ports.outagesBetween = ({ name, node }, target) =>
@@ -49,6 +49,8 @@ async function play(
   const samples: Sample[] = [];
   let objects = readObjects(state);
   for (let atMs = 0; atMs < plan.chaosMs && state.failure === undefined; atMs += TICK_MS) {
+    // The first addresses are in place before the cloud becomes slow.
+    if (atMs === CALM_MS) cloud.behavior = { ...cloud.behavior, delayMs: layout.cloudCallMs ?? 0 };
     kubernetes.tick();
     if (objects.version !== server.version) objects = readObjects(state);
     const { isManagerRunning, isSluiceRunning } = kubernetes;
@@ -65,13 +67,13 @@ function announce(state: Simulation, fault: Fault): void {
   state.scheduler.after(fault.fromMs, undefined, 'fault', note);
 }
 
-function fill({ server }: Simulation, layout: Layout): void {
-  const usual = { zone: 'red', capacity: 0, drained: false, broken: false, beat: 0 };
+function fill({ server, shape }: Simulation, layout: Layout): void {
+  const usual = { zone: 'red', capacity: 20, drained: false, broken: false, beat: 0 };
   for (const name of [...layout.egressNodes, ...CONTROL_PLANE]) {
     const assignable = layout.egressNodes.includes(name);
     const secondary = layout.secondary.includes(name);
     const traits = { ...usual, assignable, secondary, ready: 'True' as const };
-    server.set(NODES, name, nodeObject(name, traits, false));
+    server.set(NODES, name, nodeObject(name, traits, shape.cloud));
   }
   for (const [index, addresses] of layout.egressIPs.entries())
     server.set(EGRESSIPS, `e${index + 1}`, { spec: egressIPSpec(addresses, 'default') });
