@@ -158,3 +158,9 @@ export const namespaceNameOf = ({ metadata }: KubeObject): string =>
 /** When each client has last written the object. */
 export const writeTimesOf = (metadata: unknown): readonly unknown[] =>
   listOf(property(metadata, 'managedFields')).map((write) => property(write, 'time'));
+
+/** The seconds that a Network.operator gives the probes of OVN-Kubernetes; 0 = they are off. */
+export function builtInTimeoutOf(network: unknown): unknown {
+  const ovn = property(network, 'spec', 'defaultNetwork', 'ovnKubernetesConfig');
+  return property(ovn, 'egressIPConfig', 'reachabilityTotalTimeoutSeconds');
+}

@@ -4,6 +4,7 @@ import { EGRESS_ASSIGNABLE, type Labels, REMOVED_LABEL } from '../../core/annota
 import { MIN_CLOUD_SILENCE_MS } from '../../core/cloud-private-ip.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { NODES, OPERATOR_NETWORKS } from '../../core/kinds.ts';
+import { builtInTimeoutOf } from '../../core/kube-object.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
 import { count, list } from '../../core/sentences.ts';
 import type { Way } from '../../core/ways.ts';
@@ -33,7 +34,9 @@ export async function settingFindings(
   const { name } = settings.way;
   const findings = await Promise.all([
     name === 'assist' ? newNodesFinding(get, platform.isHosted, settings) : undefined,
-    name !== 'never' && platform.isOpenShift ? timeoutFinding(get, platform.isCloud, settings) : undefined,
+    name !== 'never' && platform.isOpenShift
+      ? timeoutFinding(get, platform.isCloud, settings)
+      : undefined,
   ]);
   return findings.filter((finding) => finding !== undefined);
 }
@@ -67,12 +70,15 @@ async function newNodesFinding(
 }
 
 /** An administrator who has made the platform's probes patient expects that of Sluice's, too. */
-async function timeoutFinding(get: Get, isCloud: boolean, settings: Settings): Promise<Finding | undefined> {
+async function timeoutFinding(
+  get: Get,
+  isCloud: boolean,
+  settings: Settings,
+): Promise<Finding | undefined> {
   const check = 'timeout of probes';
   const network = await get(`${OPERATOR_NETWORKS}/cluster`);
   if (network.status !== 200 && network.status !== 404) return unread(check, network);
-  const ovn = property(network.body, 'spec', 'defaultNetwork', 'ovnKubernetesConfig');
-  const seconds = property(ovn, 'egressIPConfig', TIMEOUT_FIELD);
+  const seconds = builtInTimeoutOf(network.body);
   if (typeof seconds !== 'number') return undefined;
   const probes = settings.probesPath === undefined ? undefined : await get(settings.probesPath);
   if (probes !== undefined && probes.status !== 200) return unread(check, probes);
@@ -81,7 +87,7 @@ async function timeoutFinding(get: Get, isCloud: boolean, settings: Settings): P
   const theirs = `${TIMEOUT_FIELD} is ${seconds}`;
   if (own === 0) return ok(check, `${theirs}, and Sluice does not probe`);
   if (seconds === 0 && settings.way.name === 'assist') {
-    if (settings.env?.['SLUICE_BUILT_IN_PROBES'] === 'off')
+    if (settings.env?.['SLUICE_BUILT_IN_PROBES'] !== 'on')
       return ok(check, `${theirs}, and Sluice alone probes`);
     const risk = `${theirs}, but Sluice leaves a dead agent to the probes of OVN-Kubernetes`;
     const remedy =

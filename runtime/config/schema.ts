@@ -304,9 +304,10 @@ export const environment = {
   ),
   builtInProbes: setting(
     'SLUICE_BUILT_IN_PROBES',
-    'Whether OVN-Kubernetes probes the nodes. With off, assist unlabels each unreachable node.',
-    oneOf('on', 'off'),
-    'on',
+    'Whether OVN-Kubernetes probes the nodes. With off, assist unlabels each unreachable node. ' +
+      "With auto, it is off if OpenShift's reachabilityTotalTimeoutSeconds is 0.",
+    oneOf('auto', 'on', 'off'),
+    'auto',
   ),
   noHostSubnetNodes: setting(
     'SLUICE_NO_HOSTSUBNET_NODES',

@@ -17,7 +17,7 @@ interface WatcherSettings extends ProbeSettings {
   readonly hostPort: number;
   readonly excluded: Selector | undefined;
   readonly egressNodes: Selector | undefined;
-  readonly builtInProbes: 'off' | undefined;
+  readonly builtInProbes: Config['builtInProbes'] | undefined;
   readonly ownNode: string | undefined;
   readonly drainOn: readonly string[];
   readonly slotMs: number;
@@ -39,7 +39,7 @@ export const watcherSettingsOf = (config: Config): WatcherSettings => ({
   hostPort: config.probeHostPort,
   excluded: readSelector(config.noHostSubnetNodes),
   egressNodes: config.takeOver === 'assist' ? readSelector(config.egressNodes) : undefined,
-  builtInProbes: config.takeOver === 'assist' && config.builtInProbes === 'off' ? 'off' : undefined,
+  builtInProbes: config.takeOver === 'assist' ? config.builtInProbes : undefined,
   ownNode: config.nodeName === '' ? undefined : config.nodeName,
   drainOn: config.drainOn,
   slotMs: SLOT_MS,

@@ -45,7 +45,7 @@ export interface Settings extends Tuning {
   /** Assist: the nodes that Sluice makes egress nodes. */
   readonly egressNodes?: Selector | undefined;
   /** Assist: absent = the built-in controller probes the nodes, too. */
-  readonly builtInProbes?: 'off' | undefined;
+  readonly builtInProbes?: 'auto' | 'on' | 'off' | undefined;
   /** The watcher runs on this node; absent = that is not known. */
   readonly ownNode?: string | undefined;
   /** With `off`, no kind of BGP routing is read, and the facts about them stay as they are. */
@@ -75,6 +75,8 @@ export type Input =
   | { readonly kind: 'ApiServerAsked'; readonly answered: boolean }
   /** The ServiceAccount has the rights of bgp-cloud-connector. */
   | { readonly kind: 'ConnectorAuthorized'; readonly user: string }
+  /** Undefined = the cluster does not tell. */
+  | { readonly kind: 'BuiltInProbesRead'; readonly areOff: boolean | undefined }
   | { readonly kind: 'Forgotten' };
 
 export type Action =

@@ -16,6 +16,7 @@ import type { Clock, Cluster, Prober, WatchEvent } from '../../core/ports.ts';
 import { type Action, type Input, type Settings, type Tuning } from './actions.ts';
 import { egressIPKinds, resourceKinds, routingKindsWith } from './objects/kinds.ts';
 import { machineKind } from './objects/machine.ts';
+import { areBuiltInProbesOff } from './objects/platform.ts';
 import { Successor } from './objects/successor.ts';
 
 /** Yields each change of the settings, first the current ones if they differ from the start. */
@@ -41,8 +42,22 @@ export function watcherSources(
     ];
     if (settings.probing === 'off') return watches;
     const tuned = tunings === undefined ? [] : [tune(tunings(signal))];
-    return [...watches, ...tuned];
+    const isAuto = settings.builtInProbes === 'auto';
+    return [...watches, ...tuned, ...(isAuto ? [watchBuiltInProbes(optional, clock, signal)] : [])];
   };
+}
+
+/** The watch of BGP routing would not do: it runs only where routing is used. */
+async function* watchBuiltInProbes(
+  cluster: Cluster,
+  clock: Clock,
+  signal: AbortSignal,
+): AsyncGenerator<readonly Input[]> {
+  for await (const events of watchOptional(cluster, OPERATOR_NETWORKS, clock, signal))
+    yield events.map((event) => ({
+      kind: 'BuiltInProbesRead',
+      areOff: areBuiltInProbesOff(event),
+    }));
 }
 
 async function* tune(tunings: AsyncIterable<Tuning>): AsyncGenerator<readonly Input[]> {

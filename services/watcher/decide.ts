@@ -199,7 +199,9 @@ function platformChange(state: State): NewEvent | undefined {
   const reported = state.reportedPlatform();
   const infrastructureName = state.infrastructureName ?? reported?.infrastructureName ?? '';
   if (platform === undefined) return undefined;
-  const { beside, bgp, builtInProbes, connectorNamespace } = state.settings;
+  const { beside, bgp, connectorNamespace } = state.settings;
+  const areOff = state.areBuiltInProbesOff ?? reported?.builtInProbes === 'off';
+  const builtInProbes = areOff ? 'off' : undefined;
   const successor = state.successor.running(
     reported?.successor,
     infrastructureName !== '',

@@ -22,6 +22,10 @@ export function observe(state: State, input: Input): void {
       state.successor.authorized.add(input.user);
       state.dirty.add('platform/cluster');
       return undefined;
+    case 'BuiltInProbesRead':
+      state.areBuiltInProbesOff = input.areOff ?? state.areBuiltInProbesOff ?? false;
+      state.dirty.add('platform/cluster');
+      return undefined;
     case 'Forgotten':
       return undefined;
     default:

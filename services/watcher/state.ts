@@ -49,6 +49,8 @@ export class State {
   platform: string | undefined;
   /** `status.infrastructureName`; undefined = not known yet. */
   infrastructureName: string | undefined;
+  /** Undefined = not known yet. */
+  areBuiltInProbesOff: boolean | undefined;
   /** The last fact on each topic such as `node/worker-1`. */
   readonly reported = new Map<string, Fact>();
   /** Topics where the observed cluster may differ from the log. */
@@ -81,6 +83,8 @@ export class State {
     this.probes = new Probes(settings);
     this.installation = new Installation(settings.pods);
     this.platform = settings.platform;
+    if (settings.builtInProbes !== 'auto')
+      this.areBuiltInProbesOff = settings.builtInProbes === 'off';
     this.dirty.add('platform/cluster');
   }
 

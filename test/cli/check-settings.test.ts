@@ -56,7 +56,11 @@ const cases: Readonly<Record<string, readonly [Case, RegExp]>> = {
     { seconds: 0, way: 'pools' },
     /^warning: .*SLUICE_PROBES=off$/,
   ],
-  'assist on such a platform': [{ seconds: 0 }, /^warning: .*SLUICE_BUILT_IN_PROBES=off/],
+  'assist on such a platform': [{ seconds: 0 }, /^ok: .* Sluice alone probes/],
+  'assist that is told otherwise': [
+    { seconds: 0, env: { SLUICE_BUILT_IN_PROBES: 'on' } },
+    /^warning: .*SLUICE_BUILT_IN_PROBES=off/,
+  ],
   'assist that knows it': [{ seconds: 0, env: { SLUICE_BUILT_IN_PROBES: 'off' } }, /^ok/],
   'no probes at all': [{ seconds: 0, env: { SLUICE_PROBES: 'off' } }, /^ok/],
   'the same timeout in the environment': [{ seconds: 5, env: patient }, /^ok/],

@@ -47,7 +47,7 @@ describe('the settings', () => {
       probeHostCidrs: [],
       probeIntervalMs: 1000,
       probeGraceMs: 10_000,
-      builtInProbes: 'on',
+      builtInProbes: 'auto',
       nodeName: '',
       probeRecoveries: 1,
       probeIsolationShare: undefined,

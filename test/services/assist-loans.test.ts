@@ -1,7 +1,7 @@
 /** Assist only borrows the label of a failed node, and only of one that was seen to die. */
 import assert from 'node:assert/strict';
 import { EGRESS_ASSIGNABLE, EGRESS_IPCONFIG, REMOVED_LABEL } from '../../core/annotations.ts';
-import { INFRASTRUCTURES, NODES } from '../../core/kinds.ts';
+import { INFRASTRUCTURES, NODES, OPERATOR_NETWORKS } from '../../core/kinds.ts';
 import { readiness } from '../../dev/cluster/objects.ts';
 import { SimulatedCloud } from '../../simulation/cloud.ts';
 import { assistWorld, labelsIn, notesIn, reasonsIn, startBoth } from '../worlds/assist.ts';
@@ -149,6 +149,26 @@ describe('the label of a failed node in assist', () => {
     await begin({ hostPort: 0 });
     await answer('a', false, 13_000);
     assertState('(a) b', 'b');
+  });
+
+  it('follows the timeout of the platform, also without BGP and across a restart', async () => {
+    const setTimeoutTo = (reachabilityTotalTimeoutSeconds: number): void => {
+      const ovnKubernetesConfig = { egressIPConfig: { reachabilityTotalTimeoutSeconds } };
+      const spec = { defaultNetwork: { ovnKubernetesConfig } };
+      world.cluster.set(OPERATOR_NETWORKS, 'cluster', { spec });
+    };
+    await begin({ builtInProbes: 'auto', bgp: 'off' });
+    setTimeoutTo(0);
+    world.cluster.setServed(OPERATOR_NETWORKS, true);
+    await answer('a', 'host', 15_000);
+    assertState('(a) b', 'b');
+    const { length } = world.log.events('watcher');
+    await world.writesOf(() => world.restart(['watcher']), 2_000);
+    assert.equal(world.log.events('watcher').length, length);
+    await answer('a', true, 10_000);
+    setTimeoutTo(1);
+    await answer('a', 'host', 15_000);
+    assert.equal(labelsIn(world), 'a b');
   });
 
   describe('with SLUICE_BUILT_IN_PROBES=off', () => {

@@ -24,15 +24,17 @@ rules:
     resources: [egressipranges, egressipclaims]
     verbs: [get, list, watch]
   {{- end }}
+  {{- if or .Values.bgp.enabled (eq (include "sluice.takeOver" .) "assist") }}
+  - apiGroups: [operator.openshift.io]
+    resources: [networks]
+    verbs: [get, list, watch]
+  {{- end }}
   {{- if .Values.bgp.enabled }}
   - apiGroups: [k8s.ovn.org]
     resources: [clusteruserdefinednetworks, routeadvertisements]
     verbs: [get, list, watch]
   - apiGroups: [networking.openshift.io]
     resources: [cudnbgpconfigs, cudnbgproutings, bgpcloudconfigurations, bgproutings]
-    verbs: [get, list, watch]
-  - apiGroups: [operator.openshift.io]
-    resources: [networks]
     verbs: [get, list, watch]
   - apiGroups: [networking.k8s.io]
     resources: [servicecidrs]

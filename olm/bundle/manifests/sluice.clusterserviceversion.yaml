@@ -1261,6 +1261,14 @@ spec:
                 - list
                 - watch
             - apiGroups:
+                - operator.openshift.io
+              resources:
+                - networks
+              verbs:
+                - get
+                - list
+                - watch
+            - apiGroups:
                 - k8s.ovn.org
               resources:
                 - clusteruserdefinednetworks
@@ -1276,14 +1284,6 @@ spec:
                 - cudnbgproutings
                 - bgpcloudconfigurations
                 - bgproutings
-              verbs:
-                - get
-                - list
-                - watch
-            - apiGroups:
-                - operator.openshift.io
-              resources:
-                - networks
               verbs:
                 - get
                 - list

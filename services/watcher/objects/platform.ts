@@ -1,5 +1,6 @@
 /** The platform of the cluster: a cloud must confirm each address (rule E6). */
 import { property, textOf } from '../../../core/json.ts';
+import { builtInTimeoutOf } from '../../../core/kube-object.ts';
 import type { KubeObject, WatchEvent } from '../../../core/ports.ts';
 
 /** The platform of a cluster without a cloud. */
@@ -43,6 +44,18 @@ export function infrastructureNameAfter(
       return event.name === NAME ? '' : (known ?? '');
     case 'NotServed':
       return known ?? reported ?? '';
+  }
+}
+
+/** Takes a watch event of Network.operator; undefined = it does not tell. */
+export function areBuiltInProbesOff(event: WatchEvent): boolean | undefined {
+  switch (event.kind) {
+    case 'Replaced':
+      return builtInTimeoutOf(event.objects.find(({ metadata }) => metadata.name === NAME)) === 0;
+    case 'Upserted':
+      return event.object.metadata.name === NAME ? builtInTimeoutOf(event.object) === 0 : undefined;
+    default:
+      return undefined;
   }
 }
 
