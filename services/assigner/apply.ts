@@ -48,6 +48,8 @@ export function apply(state: State, stored: StoredEvent): void {
     case 'ReachabilityForgotten':
       if (!state.nodes.has(event.name)) return undefined;
       return observeProbe(state, event.name, undefined, cause);
+    case 'ProberObserved':
+      return state.observeProber(event.isolated, cause);
     case 'Synced':
       return sync(state, event.probing, event.kinds);
     case 'EgressIPObserved':

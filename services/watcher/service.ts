@@ -26,9 +26,11 @@ function notReadyReason(state: State): string {
   const missing = state.needed.find(({ listed }) => !listed);
   if (missing !== undefined) return `the list of ${missing.kind.plural}`;
   if (state.platform === undefined) return 'the platform of the cluster';
-  const { complete, isolation } = state.probes;
-  if (complete) return '';
-  if (!isolation.isolated || !state.takingOver) return 'the first answer of each probed node';
+  const { complete, isolation, nodes } = state.probes;
+  const hasNoAnswers = (): boolean =>
+    (!complete && state.takingOver) || nodes.values().some(({ isPresumed }) => isPresumed);
+  if (!isolation.isolated || !hasNoAnswers())
+    return complete ? '' : 'the first answer of each probed node';
   const hint = 'is the health port right? SLUICE_PROBES=off takes over without probes';
   return `nodes to answer: ${isolation.because}; ${hint}`;
 }

@@ -90,7 +90,7 @@ export function isDisplaced(egressIP: EgressIPState): boolean {
 function keepForNow(state: State, egressIP: EgressIPState, { text }: Address): boolean {
   const eviction = egressIP.evictions.get(text);
   const { awaited: unprobed = 0, suspected = 0 } = egressIP.group ?? {};
-  const awaited = unprobed + suspected > 0;
+  const awaited = unprobed > 0 || (suspected > 0 && !state.isProberIsolated);
   if (eviction === undefined || !(awaited || eviction.mayReturn)) return false;
   const others = [...egressIP.assignments.values()];
   if (eviction.from === '' || others.some(({ node }) => node === eviction.from)) return false;

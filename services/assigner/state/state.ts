@@ -81,6 +81,8 @@ export class State {
   appliedMs: number = 0;
   /** Assist: the built-in controller probes the nodes, too. */
   hasBuiltInProbes: boolean = true;
+  /** No verdict on a node that does not answer will come while this lasts. */
+  isProberIsolated: boolean = false;
   /** The time that its next events get. `nowMs` is later if another component's clock is ahead. */
   cycleMs = 0;
   readonly timers = new Timers<string>();
@@ -149,6 +151,12 @@ export class State {
   enqueueRequesters(address: string, cause: Cause | undefined, except?: EgressIPState): void {
     for (const egressIP of this.requesters.of(address))
       if (egressIP !== except) this.enqueue(egressIP, cause);
+  }
+
+  observeProber(isIsolated: boolean, cause: Cause): void {
+    this.isProberIsolated = isIsolated;
+    for (const egressIP of this.egressIPs.values())
+      if (egressIP.awaitingProbe.size > 0) this.enqueue(egressIP, cause);
   }
 
   /** A node has room again: EgressIPs that wait for such a node may use it. */

@@ -38,7 +38,11 @@ export function judge(
 }
 
 /** Judges a node that hosts addresses and has no result yet, as after a loss of the log. */
-export function judgeFirst(node: ProbedNode, { nowMs, minSilenceMs }: Evidence, settings: Settings): Verdict {
+export function judgeFirst(
+  node: ProbedNode,
+  { nowMs, minSilenceMs }: Evidence,
+  settings: Settings,
+): Verdict {
   if (node.isHostAwaited) return 'unknown';
   const isDead = node.isSilentOnBoth && !mayBePaused(node, minSilenceMs);
   return isDead || isOverdue(node, nowMs, settings) ? 'unreachable' : 'suspect';
@@ -48,8 +52,11 @@ export function judgeFirst(node: ProbedNode, { nowMs, minSilenceMs }: Evidence, 
 const mayBePaused = ({ agent, silentMs = 0, isOnlyRouter }: ProbedNode, minMs: number): boolean =>
   !isOnlyRouter && agent.lastAskedMs - silentMs < minMs;
 
-const isOverdue = ({ failingMs }: ProbedNode, nowMs: number, { graceMs }: Settings): boolean =>
-  nowMs - (failingMs ?? nowMs) >= graceMs;
+export const isOverdue = (
+  { failingMs }: ProbedNode,
+  nowMs: number,
+  { graceMs }: Settings,
+): boolean => nowMs - (failingMs ?? nowMs) >= graceMs;
 
 /**
  * The number of other nodes that answered while this one was silent, at most two. One of them may

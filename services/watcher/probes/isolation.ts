@@ -72,6 +72,23 @@ export function beyondPodNetwork(
   return nodes.filter((node) => node.name !== settings.ownNode && node.answersOnlyAsHost);
 }
 
+/**
+ * Gives nodes the result that a log would most likely have. An empty node that is wholly silent
+ * while others answer may have died long ago, so it gets no address.
+ */
+export function presumeReachable(
+  silent: readonly ProbedNode[],
+  all: readonly ProbedNode[],
+  withAddresses: ReadonlySet<string>,
+  settings: Settings,
+): void {
+  const reachesOthers = reachesOtherAgent(all, settings);
+  for (const node of silent) {
+    const isUnused = !withAddresses.has(node.name);
+    node.presumeReachable(reachesOthers && isUnused && node.silentMs !== undefined);
+  }
+}
+
 /** What the probes have found. */
 export interface Findings {
   readonly nodes: readonly ProbedNode[];

@@ -37,6 +37,8 @@ export class ProbedNode {
   /** Undefined until the first result. */
   reachable: boolean | undefined;
   because = '';
+  /** It counts as reachable without ever having answered. */
+  isPresumed = false;
   /** Its last probe failed: it keeps its addresses, but gets no new ones. */
   suspect = false;
   /** Whether the host answers while all is well. Undefined = not known yet. */
@@ -182,6 +184,7 @@ export class ProbedNode {
     this.silentMs = undefined;
     if (this.reachable === false && ++this.#recovering < recoveries) return false;
     const changed = this.reachable !== true || this.suspect;
+    this.isPresumed = false;
     if (changed) this.because = because;
     this.reachable = true;
     this.suspect = false;
@@ -205,12 +208,20 @@ export class ProbedNode {
     return !host.busy && host.result === 'silent' && host.startedMs >= silentMs;
   }
 
+  presumeReachable(isSuspect: boolean): void {
+    this.reachable = true;
+    this.suspect = isSuspect;
+    this.isPresumed = true;
+    this.because = 'was Ready while the prober was isolated';
+  }
+
   markUnreachable(nowMs: number, { hostPort }: Settings): void {
     const isAlive = this.agent.result === 'refused' || this.#hasHostAnswered;
     // An administrator who switches off the probes of hosts lets the agent alone decide.
     if (this.isSilent || hostPort === 0) this.#hostState = undefined;
     else this.#hostState = isAlive && this.hostAnswers === true ? 'answers' : 'unknown';
     this.reachable = false;
+    this.isPresumed = false;
     this.suspect = false;
     this.unreachableMs = nowMs;
     this.wasSilent = this.isSilent;

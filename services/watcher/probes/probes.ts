@@ -10,8 +10,8 @@ import {
 import type { ProbePath } from '../../../core/ports.ts';
 import { rolesOf } from '../../../core/ways.ts';
 import type { Action, Input, Settings } from '../actions.ts';
-import { type Evidence, judge, judgeFirst, type Verdict } from './evidence.ts';
-import { Isolation } from './isolation.ts';
+import { type Evidence, isOverdue, judge, judgeFirst, type Verdict } from './evidence.ts';
+import { Isolation, presumeReachable } from './isolation.ts';
 import { ProbedNode, type Reported } from './node.ts';
 import { Path, patienceMs } from './path.ts';
 import { RouterIndex } from './routers.ts';
@@ -300,6 +300,8 @@ export class Probes {
     const hasRecovered = isolation.update({ ...found, pods }, settings);
     if (hasRecovered) for (const node of nodes) node.resetFailures();
     const failing = nodes.filter(({ isFailing }) => isFailing);
+    const presumed = this.#presume(nodes, assignments);
+    if (presumed.length > 0) return presumed;
     // The first answers show together whether the prober works at all.
     const isFirstRound = nodes.some((node) => node.isAwaited(nowMs, settings));
     const { needsApiServer } = isolation;
@@ -317,6 +319,17 @@ export class Probes {
     if (warned.length > 0) return warned.map(({ name }) => name);
     this.#isStale = isFirstRound && this.#hasFailing;
     return failing.filter((node, at) => this.#apply(node, verdicts[at])).map(({ name }) => name);
+  }
+
+  /** An isolated prober gets no first result, and the other components must not wait for ever. */
+  #presume(nodes: readonly ProbedNode[], assignments: Assignments): readonly string[] {
+    if (!this.isolation.isolated) return [];
+    const unanswered = nodes.filter((node) => node.reachable === undefined && node.isFailing);
+    const overdue = unanswered.filter((node) => isOverdue(node, this.#nowMs, this.settings));
+    if (overdue.length === 0) return [];
+    presumeReachable(overdue, nodes, assignments.nodesWithAddresses(), this.settings);
+    for (const { name } of overdue) this.#new.delete(name);
+    return overdue.map(({ name }) => name);
   }
 
   /** The nodes that must not get the addresses of one of the lost nodes. */

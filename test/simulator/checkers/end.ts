@@ -22,7 +22,7 @@ export const assigned = (): Checker => ({
 
 function checkAssigned(state: Simulation): readonly string[] {
   // The built-in controller assigns, by its own rules.
-  if (state.shape.beside === 'assist' || awaitsFirstAnswers(state)) return [];
+  if (state.shape.beside === 'assist') return [];
   const nodes = state.server.list(NODES).map((one) => readNode(one, state.shape.cloud));
   const egressIPs = state.server.list(EGRESSIPS).map(readEgressIP);
   const holders = new Map<string, string[]>();
@@ -85,13 +85,6 @@ function isIsolated(state: Simulation, nodes: readonly SeenNode[]): boolean {
   return facts.some(({ event }) => event.kind === 'ProberObserved' && event.isolated);
 }
 
-/** With a new log, nothing is decided while most Ready nodes are silent (`limits.md`). */
-export function awaitsFirstAnswers(state: Simulation): boolean {
-  if (state.log.latest('watcher').some(({ event }) => event.kind === 'Synced')) return false;
-  const nodes = state.server.list(NODES).map((one) => readNode(one, state.shape.cloud));
-  return nodes.some((node) => node.ready && !answers(state, node.name)) && isIsolated(state, nodes);
-}
-
 function omittedCount(
   state: Simulation,
   wants: SeenEgressIP,
@@ -140,7 +133,6 @@ const textOf = (pairs: readonly (readonly [string, string])[]): string =>
     .join(' ');
 
 function checkDecided(state: Simulation): readonly string[] {
-  if (awaitsFirstAnswers(state)) return [];
   const decided = new Map<string, { uid: string; homes: string; mark: number }>();
   const owners = new Map<string, string>();
   for (const { event } of state.log.latest('assigner')) {
@@ -245,7 +237,6 @@ function checkReady(state: Simulation): readonly string[] {
     const stats = state.processes.vitalsOf(name);
     if (stats === undefined) return [`${name} does not run`];
     if (!stats.caughtUp) return [`${name} has not caught up`];
-    if (/the watcher to list/.test(stats.notReadyReason) && awaitsFirstAnswers(state)) return [];
     if (stats.notReadyReason !== '' && !/nodes? to answer|first answer/.test(stats.notReadyReason))
       return [`${name} waits for ${stats.notReadyReason}`];
     const maxActions = name === 'watcher' ? Math.max(MOST_ACTS, maxProbes(state)) : MOST_ACTS;

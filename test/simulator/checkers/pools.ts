@@ -10,7 +10,6 @@ import { windowMs } from '../plan.ts';
 import type { Simulation } from '../simulation.ts';
 import { pastOf, readEgressIP, readNode } from '../truth.ts';
 import { added } from './egressips.ts';
-import { awaitsFirstAnswers } from './end.ts';
 
 export const poolCheckers = (): readonly Checker[] => [
   staysInPool(),
@@ -57,7 +56,8 @@ function wasInPool(state: Simulation, egressIP: string, node: string): boolean {
 
 function placeholdersGo(): Checker {
   const left = (state: Simulation): readonly string[] =>
-    (awaitsFirstAnswers(state) ? [] : state.server.list(EGRESSIPS))
+    state.server
+      .list(EGRESSIPS)
       .map(readEgressIP)
       .filter(({ mark, placeholders }) => mark !== '' && placeholders > 0)
       .map(({ name }) => `${name} has a mark, and still a placeholder`);
