@@ -3,6 +3,7 @@
  * a node, and written when the status has it there. Both are unknown while probes are ignored.
  */
 import { canonicalAddress, parseAddress } from '../core/address.ts';
+import { EGRESSIP_MARK } from '../core/annotations.ts';
 import { must } from '../core/assert.ts';
 import type { Event } from '../core/events/event.ts';
 import type { Outcome } from '../core/events/outcome.ts';
@@ -19,6 +20,7 @@ export { isFine, isWritten } from '../services/assigner/headroom/standing.ts';
 export interface AddressStatus extends Standing {
   /** Sluice is in shadow mode and does not write this status. */
   readonly shadow: boolean;
+  readonly awaitsMark: boolean;
   /** Why the last write failed, or ''. */
   readonly failure: string;
   /** When it is tried again, in milliseconds since 1970. */
@@ -60,6 +62,7 @@ export function statusesOf(
   const actual = nodesInStatus(egressIP);
   const common = {
     shadow: outcome?.shadow === true,
+    awaitsMark: awaitsMark(egressIP),
     failure: outcome?.failure ?? '',
     retryAtMs: outcome?.retryAtMs ?? 0,
     decidedMs,
@@ -73,6 +76,10 @@ export function statusesOf(
   );
 }
 
+/** The publisher replaces the placeholders only after the cluster manager has given a mark. */
+export const awaitsMark = ({ observed }: EgressIPState): boolean =>
+  Boolean(observed?.placeholders) && observed?.annotations[EGRESSIP_MARK] === undefined;
+
 const nodesInStatus = ({ observed }: EgressIPState): ReadonlyMap<string, string> =>
   new Map(observed?.items.map(({ egressIP, node }) => [parseAddress(egressIP)?.text ?? '', node]));
 
@@ -83,6 +90,8 @@ export const isOnlyAgainstCloud = (status: AddressStatus): boolean =>
 export function unwrittenReason(status: AddressStatus, nowMs: number): string {
   const { shadow, failure, retryAtMs } = status;
   if (shadow) return 'Sluice is in shadow mode and writes nothing';
+  if (failure === '' && status.awaitsMark)
+    return 'the EgressIP awaits its mark from the cluster manager';
   if (failure === '') return 'the status is not written yet';
   // Only the first failure is on the log, not each later attempt.
   const next =

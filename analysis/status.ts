@@ -5,6 +5,7 @@ import { PEACE_MS } from '../services/publisher/state/conflict.ts';
 import {
   type AddressStatus,
   addressStatuses,
+  awaitsMark,
   isFine,
   isolationOf,
   isOnlyAgainstCloud,
@@ -111,7 +112,8 @@ export function statusOf(snapshot: Snapshot, nowMs: number): StatusReport {
       .filter((name) => isHostSilent(snapshot, name))
       .sort(compareNames),
     pendingWrites: egressIPs.filter(
-      (egressIP, index) => !isPublished(egressIP) && outcomes[index]?.shadow !== true,
+      (egressIP, index) =>
+        !isPublished(egressIP) && !awaitsMark(egressIP) && outcomes[index]?.shadow !== true,
     ).length,
     failing: outcomes.some((outcome) => outcome !== undefined && outcome.failure !== ''),
   };
@@ -159,8 +161,10 @@ export function addressReports(
   });
 }
 
-const whereStill = ({ actual }: AddressStatus): string =>
-  actual === '' ? 'not in the status yet' : `still on ${actual}`;
+function whereStill(status: AddressStatus): string {
+  if (status.actual !== '') return `still on ${status.actual}`;
+  return status.awaitsMark ? 'awaits its mark' : 'not in the status yet';
+}
 
 /** The addresses that a node hosts, each with its EgressIP. */
 export const addressesOn = (snapshot: Snapshot, node: string): ReadonlyMap<string, string> =>

@@ -145,11 +145,7 @@ export function explain(snapshot: Snapshot, name: string, address: string): Expl
     because: isDisputed ? status.cloudFault : explainState(assigner, egressIP, state),
     named: namedNodes(assigner, egressIP, state),
     status,
-    nodes: nodes.map((view) =>
-      isDisputed && view.rule === 'hosts it'
-        ? { ...view, verdict: 'has it only in the status' }
-        : view,
-    ),
+    nodes: nodes.map((view) => withDoubt(view, status)),
     remedies,
     together: isStuck && remedies.length === 0 ? neededTogether(snapshot, egressIP, address) : [],
     correction: correctSelector(assigner, egressIP.observed?.nodeSelector),
@@ -166,6 +162,13 @@ export function explain(snapshot: Snapshot, name: string, address: string): Expl
     ],
     route,
   };
+}
+
+/** The node that was decided may not have the address. */
+function withDoubt(view: NodeView, status: AddressStatus): NodeView {
+  if (view.rule !== 'hosts it') return view;
+  if (status.awaitsMark) return { ...view, verdict: 'gets it after the mark' };
+  return isOnlyAgainstCloud(status) ? { ...view, verdict: 'has it only in the status' } : view;
 }
 
 /** A node could host it already, so no change of a node would help. */

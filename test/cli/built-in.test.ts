@@ -7,6 +7,7 @@ import { StatusReader } from '../../cli/status/report.ts';
 import { status } from '../../cli/status/status.ts';
 import { summaryText } from '../../cli/status/summary.ts';
 import { noneAnswers } from '../../cli/shared/components.ts';
+import { why } from '../../cli/why/why.ts';
 import { EGRESS_NODE_SELECTOR, EGRESSIP_MARK } from '../../core/annotations.ts';
 import { EGRESSIPS } from '../../core/kinds.ts';
 import { type Way, wayOf } from '../../core/ways.ts';
@@ -65,6 +66,19 @@ describe('beside the cluster manager', () => {
 
   describe('in pools', () => {
     beforeEach(inPools);
+
+    it('says that a new EgressIP awaits its mark', async () => {
+      await world.builtIn.stop();
+      inPool('new', ['10.0.1.2']);
+      await world.advance(2_000);
+      const screen = screenAt(world.nowMs);
+      const ask = { target: 'new', address: undefined, output: 'text', all: false } as const;
+      await why(logOf(world.events), { ...ask, settings }, screen);
+      for (const text of [(await statusNow()).text, screen.text()]) {
+        assert.match(text, /awaits its mark/);
+        assert.doesNotMatch(text, /is behind|hosts it/);
+      }
+    });
 
     it('shows a manager that is down, and the marks that are missing', async () => {
       assert.deepEqual([(await statusNow()).code, await reasons()], [0, []]);
