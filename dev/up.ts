@@ -152,6 +152,11 @@ async function startAws(plane: ControlPlane, { play }: Settings) {
   return { env: aws.env, machines: nodes, accepts, stop };
 }
 
+const withSampleHosts: readonly string[] = [
+  'env',
+  `NODE_OPTIONS=--import=${import.meta.resolve('./sample-hosts.ts')}`,
+];
+
 const servicesOptions = (settings: Settings, plane: ControlPlane): ServicesOptions => ({
   plane,
   poolsWebhook: settings.webhook,
@@ -164,6 +169,7 @@ const servicesOptions = (settings: Settings, plane: ControlPlane): ServicesOptio
     SLUICE_PLATFORM_TYPE: settings.platformType,
     ...hostProbesOf(process.env),
   },
+  enter: async (name) => (settings.sample && name === 'watcher' ? withSampleHosts : []),
   supervisor: say,
 });
 

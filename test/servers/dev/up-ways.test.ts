@@ -65,6 +65,7 @@ describe('make up SAMPLE=1', function () {
         await up.sh('kubectl get eipc'),
         /sample +\["203\.0\.113\.\d+"\] +True +Assigned/,
       );
+      assert.doesNotMatch(await up.untilHealthy(), /^PROBER/m);
       assert.equal(await up.end(), 0, up.errors);
     });
 
