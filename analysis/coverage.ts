@@ -3,7 +3,7 @@ import type { Event, StoredEvent } from '../core/events/event.ts';
 import { topicOf } from '../core/events/subject.ts';
 
 /** A log is not lost and rebuilt within this time. */
-const MAX_SWAP_MS = 2_000;
+export const MAX_SWAP_MS = 2_000;
 
 /** It includes its beginning, and not its end. */
 export interface Span {
@@ -41,15 +41,74 @@ export function gapsIn(spans: readonly Span[]): readonly Span[] {
 
 /** What is left of the doubts, where several sources cover the same time. */
 export function openDoubts(covered: readonly Covered[]): readonly Doubt[] {
-  return covered
-    .flatMap(({ doubts }) => doubts)
-    .flatMap((doubt) => {
-      const known = covered.flatMap((span) => {
-        const own = span.doubts.filter(({ object }) => object === doubt.object);
-        return gapsIn(own).flatMap((gap) => within(span, gap));
-      });
-      return gapsIn(known).flatMap((gap) => within(doubt, gap));
-    });
+  const sources = layersOf(covered);
+  const byDepth = new Map<number, readonly Span[]>();
+  const coveredAtMost = (most: number): readonly Span[] => {
+    const spans = byDepth.get(most) ?? gapsIn(sources.filter(({ depth }) => depth > most));
+    byDepth.set(most, spans);
+    return spans;
+  };
+  // An object is unknown where as many sources doubt it as cover the time.
+  const doubts = covered.flatMap((source) => source.doubts);
+  const merged = byObject(covered.flatMap(mergedDoubts));
+  const open = new Map<string, readonly Span[]>();
+  for (const [object, own] of byObject(doubts)) {
+    const doubted = unionOf(own);
+    const layers = layersOf(merged.get(object) ?? []).flatMap((layer) => partsIn(layer, doubted));
+    open.set(object, unionOf(layers.flatMap((one) => partsIn(one, coveredAtMost(one.depth)))));
+  }
+  return doubts.flatMap((doubt) => partsIn(doubt, open.get(doubt.object) ?? []));
+}
+
+const unionOf = (spans: readonly Span[]): readonly Span[] => gapsIn(gapsIn(spans));
+
+const byObject = (doubts: readonly Doubt[]): ReadonlyMap<string, readonly Doubt[]> =>
+  Map.groupBy(doubts, ({ object }) => object);
+
+/** They lie within the source, and those of one object do not overlap. */
+const mergedDoubts = (source: Covered): readonly Doubt[] =>
+  [...byObject(source.doubts)].flatMap(([object, own]) =>
+    unionOf(own).flatMap((span) => within({ ...span, object }, source)),
+  );
+
+/** So many spans contain this time. */
+interface Layer extends Span {
+  readonly depth: number;
+}
+
+/** Divides all time at the ends of the spans. */
+function layersOf(spans: readonly Span[]): readonly Layer[] {
+  const steps = new Map<number, number>([[-Infinity, 0]]);
+  for (const { fromMs, untilMs } of spans) {
+    if (untilMs <= fromMs) continue;
+    steps.set(fromMs, (steps.get(fromMs) ?? 0) + 1);
+    steps.set(untilMs, (steps.get(untilMs) ?? 0) - 1);
+  }
+  const sorted = [...steps].sort(([a], [b]) => a - b);
+  let depth = 0;
+  return sorted.map(([fromMs, step], index) => {
+    depth += step;
+    return { fromMs, untilMs: sorted[index + 1]?.[0] ?? Infinity, depth };
+  });
+}
+
+/** The parts of `one` that lie in the spans, which are sorted and do not overlap. */
+function partsIn<One extends Span>(one: One, spans: readonly Span[]): readonly One[] {
+  const first = firstIndex(spans, ({ untilMs }) => untilMs > one.fromMs);
+  const end = firstIndex(spans, ({ fromMs }) => fromMs >= one.untilMs);
+  return spans.slice(first, end).flatMap((span) => within(one, span));
+}
+
+/** A binary search: `isReached` holds from some span on. */
+function firstIndex(spans: readonly Span[], isReached: (span: Span) => boolean): number {
+  let [low, high] = [0, spans.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    const span = spans[middle];
+    if (span === undefined || isReached(span)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
 }
 
 /** The part of `one` that lies in the span, if any. */
@@ -101,8 +160,10 @@ export function versionsOf(observations: readonly Observation[]): readonly (read
   );
 }
 
+type Dated = Pick<Observation, 'atMs' | 'sequence'>;
+
 /** The clocks of two leaders differ a little, and a lost log begins its sequences again. */
-function inOrder(a: Observation, b: Observation): number {
+export function inOrder(a: Dated, b: Dated): number {
   const isClose = Math.abs(a.atMs - b.atMs) <= MAX_SWAP_MS;
   return (isClose && a.sequence - b.sequence) || a.atMs - b.atMs;
 }

@@ -41,6 +41,7 @@ import { neededTogether, remediesFor, type Remedy } from './why/remedies.ts';
 import { correctSelector, type SelectorCorrection } from './why/selector-typo.ts';
 
 export * from './why/address-periods.ts';
+export { neededFacts } from './why/address-facts.ts';
 export * from './why/claims.ts';
 export * from './why/holds.ts';
 export * from './why/host-settings.ts';

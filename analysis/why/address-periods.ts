@@ -21,6 +21,8 @@ export interface AddressPast {
   /** Those of all namespaces, and of the EgressIPs that have listed the address. */
   readonly observations: readonly Observation[];
   readonly covered: readonly Covered[];
+  /** The facts may be of two clusters, so a missing owner proves nothing. */
+  readonly mayBeMixed?: boolean;
 }
 
 /** A time in which an EgressIP listed the address, with the same node and selectors. */
@@ -94,7 +96,13 @@ const keyOf = ({ node, egressIP }: Period): readonly unknown[] => [
   egressIP.trafficSelector,
 ];
 
-const LABELS = 'namespacelabels/';
+/** Facts with different keys are of different periods; undefined = the address is not listed. */
+export function periodKeyOf(address: string, event: Version['event']): unknown {
+  const period = periodOf(address, { event, uid: '', fromMs: 0, untilMs: 0, isCutOff: false });
+  return period && keyOf(period);
+}
+
+export const LABELS = 'namespacelabels/';
 
 /** The labels that each namespace had at each time. */
 export class NamespaceHistory {

@@ -34,6 +34,7 @@ export interface AddressHistory {
   readonly unknown: readonly Unknown[];
   /** Whether the address has an owner at any time. */
   readonly isEverListed: boolean;
+  readonly mayBeMixed: boolean;
 }
 
 /** With `atMs`, only the periods and namespaces of that time. */
@@ -48,14 +49,18 @@ export function addressHistoryOf(
   const owners = periods.filter(isAsked).map((period) => {
     const span = atMs === undefined ? period : { fromMs: atMs, untilMs: atMs + 1 };
     const selected = namespaces.selectedBy(period.egressIP, span);
-    const doubted = namespaces.doubtedIn(span).filter((name) => selected?.includes(name) === false);
+    const served = selected && new Set(selected);
+    const doubted = namespaces.doubtedIn(span).filter((name) => served?.has(name) === false);
     return { ...period, selects: selectedOf(period.egressIP, selected), doubted };
   });
   const gaps = gapsIn(past.covered);
   const doubts = openDoubts(past.covered).filter(({ object }) => isEgressIP(object));
   const unknown = [...gaps, ...doubts].filter(isAsked);
   const retainedMs = gaps[0]?.untilMs ?? Infinity;
-  return { address, retainedMs, owners, unknown, isEverListed: periods.length > 0 };
+  const { mayBeMixed = false } = past;
+  if (mayBeMixed && atMs !== undefined && owners.length + unknown.length === 0)
+    unknown.push({ fromMs: atMs, untilMs: atMs + 1 });
+  return { address, retainedMs, owners, unknown, isEverListed: periods.length > 0, mayBeMixed };
 }
 
 const timeOf = (ms: number): string => new Date(ms).toISOString();
@@ -82,6 +87,12 @@ function neverListedText({ address, retainedMs, unknown }: AddressHistory): stri
 }
 
 export function noOwner(history: AddressHistory, atMs: number | undefined): Failure {
+  if (history.mayBeMixed)
+    return new Failure(
+      exit.notFine,
+      `the owner of ${history.address} is not known: the files may hold two clusters`,
+      'Name the files of one cluster',
+    );
   if (atMs === undefined) return new Failure(exit.notFine, neverListedText(history));
   const { address, unknown, isEverListed } = history;
   const [gap] = unknown;

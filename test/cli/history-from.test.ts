@@ -70,6 +70,22 @@ describe('sluice history --from', () => {
     }
   });
 
+  it('does not say that nobody had an address if the files may hold two clusters', async () => {
+    const question = `203.0.113.101 --at ${timeAt(24.5)}`;
+    const later = linesOf(lifeOf(['db'], 24));
+    assert.match((await askFiles(question, plain([...lines, ...later]))).err, /no EgressIP listed/);
+    const otherNodes = later.map((line) => line.replaceAll('uid-n', 'other-n'));
+    const between = linesOf(lifeOf(['db'], 0.3).filter(({ atMs }) => atMs < START_MS + HOUR_MS));
+    for (const [words, other] of [
+      [question, otherNodes],
+      ['203.0.113.7', between],
+    ] as const) {
+      const { code, err } = await askFiles(words, plain([...lines, ...other]));
+      assert.match(err, /is not known: the files may hold two clusters/);
+      assert.equal(code, 1);
+    }
+  });
+
   it('takes a leader whose clock is behind for the same log', async () => {
     const facts = events.filter(({ stream }) => stream === 'watcher');
     for (const stepMs of [1_000, 600_000]) {

@@ -1,7 +1,7 @@
 /** Keeps of the events of archives only those that one question needs. */
 import type { Read } from '../../../adapters/nats/history-reader.ts';
 import { contains, type Observation, objectName } from '../../../analysis/coverage.ts';
-import { isEgressIP } from '../../../analysis/why.ts';
+import { isEgressIP, neededFacts } from '../../../analysis/why.ts';
 import type { Cause, ServiceName, StoredEvent } from '../../../core/events/event.ts';
 import { exit, Failure } from '../../shared/failure.ts';
 import { MOST_EVENTS } from '../../shared/log-copy.ts';
@@ -25,13 +25,24 @@ type Sources = Pick<Run, 'knownUntilMs'>[];
 const knownUntil = (sources: Sources, atMs: number): number =>
   sources.reduce((most, { knownUntilMs }) => Math.max(most, knownUntilMs), atMs);
 
+interface Kept {
+  readonly sources: Sources;
+  readonly bytes: number;
+}
+
+type KeptFact = Kept & Omit<Observation, 'knownUntilMs'>;
+
+const bytesOf = (all: readonly Kept[]): number => all.reduce((sum, { bytes }) => sum + bytes, 0);
+
 export class Excerpt {
   readonly #ask: HistoryAsk;
   readonly #files: EventFiles;
   readonly #objects: ReadonlySet<string>;
   readonly #runs = new Map<ServiceName, Run[]>();
-  readonly #facts: (Omit<Observation, 'knownUntilMs'> & { readonly sources: Sources })[] = [];
-  readonly #events = new Map<string, { readonly read: Read; readonly sources: Sources }>();
+  #facts: KeptFact[] = [];
+  /** Needless facts are dropped when there are more than this. */
+  #maxFacts = 0;
+  readonly #events = new Map<string, Kept & { readonly read: Read }>();
   /** By name, the UID of each EgressIP that has had the address and still exists. */
   readonly #owners = new Map<string, { readonly uid: string; readonly run: Run }>();
   /** The subjects whose last event had the address. */
@@ -101,6 +112,23 @@ export class Excerpt {
     };
   }
 
+  /** The successor of a lost log has some of the same nodes, and another cluster has none. */
+  async mayHoldTwoClusters(timeline: Timeline): Promise<boolean> {
+    if (timeline.disputed.length > 0) return true;
+    if (!timeline.hasSeveralLogs) return false;
+    const uidsByLog = new Map<number, Set<string>>();
+    await this.#files.forEach((line) => {
+      const read = line.object.startsWith('node/') ? checkedEvent(line, line.text()) : undefined;
+      if (read?.event.kind !== 'NodeObserved') return;
+      const log = timeline.logSince(line.atMs);
+      const uids = uidsByLog.get(log) ?? new Set<string>();
+      if (!uids.has(read.event.node.uid)) this.#count(SMALL_BYTES);
+      uidsByLog.set(log, uids.add(read.event.node.uid));
+    });
+    const logs = [...uidsByLog.values()];
+    return logs.some((uids, index) => logs[index + 1]?.isDisjointFrom(uids));
+  }
+
   #add(line: SortedLine): void {
     const sources = this.#sourcesOfCopy(line) ?? this.#addNew(line);
     if (sources === undefined) this.#files.leaveOut(line.file, line.line, INVALID);
@@ -129,18 +157,29 @@ export class Excerpt {
     this.#last = { line, sources };
     if (this.#tellsOwner(line, run, read !== undefined)) {
       const { object, uid, atMs, sequence } = line;
-      this.#facts.push({ object, uid, atMs, sequence, event: read?.event, sources });
-      this.#count(2 * Math.max(SMALL_BYTES, text.length));
+      const bytes = 2 * Math.max(SMALL_BYTES, text.length);
+      this.#keepFact({ object, uid, atMs, sequence, event: read?.event, sources, bytes });
     }
     if (read !== undefined && this.#isShown(line, read)) this.#keep(read, sources, text.length);
     return sources;
+  }
+
+  #keepFact(fact: KeptFact): void {
+    this.#facts.push(fact);
+    this.#count(fact.bytes);
+    if (this.#facts.length <= this.#maxFacts) return;
+    const question = { ...this.#ask, address: this.#ask.target.address ?? '' };
+    const needed = neededFacts(this.#facts, question, fact.atMs);
+    this.#count(bytesOf(needed) - bytesOf(this.#facts));
+    this.#facts = needed;
+    this.#maxFacts = 2 * needed.length;
   }
 
   #count(bytes: number): void {
     this.#bytes += bytes;
     if (this.#bytes <= MAX_KEPT_MIB * 2 ** 20 && this.#events.size <= MOST_EVENTS) return;
     const problem = `the answer needs more than ${MAX_KEPT_MIB} MiB or ${MOST_EVENTS} events`;
-    throw new Failure(exit.usage, problem, 'Name fewer archives');
+    throw new Failure(exit.usage, problem, 'Use --since or --at, or name fewer archives');
   }
 
   #needs({ stream, object, atMs, hasAddress }: SortedLine): boolean {
@@ -172,10 +211,21 @@ export class Excerpt {
   }
 
   #keep(read: Read, sources: Sources, length: number): void {
-    // The state at one time needs only the last event of each object.
-    const key = this.#ask.atMs === undefined ? `${keyOf(read)} ${read.atMs}` : read.subject;
-    const isNew = !this.#events.has(key);
-    this.#events.set(key, { read, sources });
-    if (isNew) this.#count(2 * length);
+    const key = this.#slotOf(read);
+    const bytes = 2 * length;
+    this.#count(-(this.#events.get(key)?.bytes ?? 0));
+    if (read.event.kind === 'NamespaceLabelsDeleted' && !this.isAboutTarget(read)) {
+      this.#events.delete(key);
+      return;
+    }
+    this.#events.set(key, { read, sources, bytes });
+    this.#count(bytes);
+  }
+
+  /** For `--at`, and before `--since`, the last event of each object is enough. */
+  #slotOf(read: Read): string {
+    const { atMs, sinceMs = -Infinity } = this.#ask;
+    const isListed = atMs === undefined && read.atMs >= sinceMs;
+    return isListed ? `${keyOf(read)} ${read.atMs}` : read.subject;
   }
 }

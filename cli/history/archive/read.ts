@@ -76,8 +76,10 @@ async function answer(question: Question, terminal: Terminal): Promise<number> {
   const { events, observations } = excerpt;
   const findCauses = (effects: readonly StoredEvent[]): Promise<CauseOf> =>
     excerpt.causesOf(effects, timeline);
-  if (ask.target.address !== undefined)
-    return addressHistory(findCauses, { covered, events, observations }, ask, terminal);
+  if (ask.target.address !== undefined) {
+    const mayBeMixed = await excerpt.mayHoldTwoClusters(timeline);
+    return addressHistory(findCauses, { covered, events, observations, mayBeMixed }, ask, terminal);
+  }
   if (ask.atMs !== undefined) return stateAt(question, ask.atMs, terminal);
   const fromMs = ask.sinceMs ?? events[0]?.atMs ?? -Infinity;
   for (const gap of gapsIn(covered))

@@ -40,6 +40,10 @@ export class Timeline {
     this.holes = known.length > 0 ? holes.filter(isInKnownTime) : holes;
   }
 
+  get hasSeveralLogs(): boolean {
+    return this.#logs.length > 1;
+  }
+
   /** The time behind the last fact. */
   get afterEnd(): Span {
     return { fromMs: this.#logs.at(-1)?.chains.at(-1)?.untilMs ?? 0, untilMs: Infinity };
