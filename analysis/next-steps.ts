@@ -1,5 +1,6 @@
 /** What an answer without a problem has checked, what it has not, and where to look next. */
 import { count } from '../core/sentences.ts';
+import { REFUSED_PODS } from './problems/refused-pods.ts';
 import { isOnCloud } from './routed/forwarding.ts';
 import { sessionsIn } from './routed/sessions.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -56,7 +57,7 @@ export function nextStepsOf(snapshot: Snapshot, scope: Scope): NextSteps | undef
   const checks: Check[] = [];
   const steps: string[] = [];
   if (reach !== undefined) {
-    checks.push(...egressChecks(snapshot), ...ruleChecks(snapshot, scope));
+    checks.push(...egressChecks(snapshot), ...ruleChecks(snapshot, scope), [REFUSED_PODS, false]);
     steps.push(`run sluice reach ${reach} --echo URL`);
     if (snapshot.northbound === undefined) steps.push('give --from a must-gather');
   }

@@ -13,7 +13,7 @@ import { postRender } from './post-render/command.ts';
 import { runCommand } from './run/command.ts';
 import { completion } from './shared/completion.ts';
 import { connectionOptions, excludedOption, settingsOf } from './shared/connection.ts';
-import { directOptions, withCurrentAnswers } from './shared/direct/choice.ts';
+import { directOptions, readingEvents, withCurrentAnswers } from './shared/direct/choice.ts';
 import { parseObjectName, withNamespace } from './shared/object-name.ts';
 import { output, type Terminal } from './shared/terminal.ts';
 import { status } from './status/command.ts';
@@ -112,7 +112,7 @@ const why = (terminal: Terminal): CommandSpec => ({
     const settings = settingsOf(options);
     const ask = { target, address, output: form, all: options['all'] === true, settings } as const;
     return withCurrentAnswers(
-      options,
+      readingEvents(options),
       terminal,
       (log, to) => run(log, { ...ask, pod }, to),
       namespace,

@@ -33,6 +33,7 @@ export const lossesOf = (
 ): readonly Problem[] => [
   ...addressLosses(snapshot, facts, plan),
   ...tenantLosses(tenants),
+  ...replacementRisks(tenants),
   ...routerLosses(snapshot, facts),
   ...(bgp === undefined ? [] : sessionLosses(snapshot, bgp)),
 ];
@@ -105,6 +106,14 @@ function tenantLosses({
     ),
   ];
 }
+
+const replacementRisks = ({ replaced }: NamespacePlan): readonly Problem[] =>
+  replaced.map(({ deleted, successor }) => ({
+    kind: { ...loss('ReplacedUnderNewName', 'SELECTORS'), severity: 'warning' },
+    object: `egressip/${deleted}`,
+    cause: `nodes would remember the deleted ${deleted}, and could refuse its pods ${successor}`,
+    remedy: `edit ${deleted} in place, or release its pods first (docs/guide/egress-ip.md)`,
+  }));
 
 function routerLosses(snapshot: Snapshot, facts: readonly Fact[]): readonly Problem[] {
   const nodes = lastRoutersIn(snapshot, facts);

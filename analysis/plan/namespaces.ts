@@ -2,6 +2,7 @@
 import type { EgressIP, Fact, LabelSelector } from '../../core/events/fact.ts';
 import { type Namespace, type Selection, warningOf } from '../../core/events/selection.ts';
 import { same } from '../../core/json.ts';
+import { canSharePods } from '../../services/assigner/claims/rivals.ts';
 import { addTo, LabelIndex } from '../../services/watcher/selection/by-label.ts';
 import { compareAll } from '../../services/watcher/selection/compare.ts';
 import { everything, trafficOf } from '../../services/watcher/selection/selectors.ts';
@@ -31,6 +32,11 @@ interface Unserved {
   readonly namespaces: readonly string[];
 }
 
+interface Replacement {
+  readonly deleted: string;
+  readonly successor: string;
+}
+
 export interface NamespacePlan {
   readonly changes: readonly NamespaceChange[];
   /** Those that the change causes. */
@@ -41,6 +47,8 @@ export interface NamespacePlan {
   readonly unserved: readonly Unserved[];
   /** EgressIPs that begin to select every namespace. */
   readonly widened: readonly { readonly egressIP: string; readonly isNew: boolean }[];
+  /** Deleted EgressIPs whose pods another one selects. */
+  readonly replaced: readonly Replacement[];
   /** Why a change of selectors or labels was not judged, or ''. */
   readonly unjudged: string;
 }
@@ -92,10 +100,11 @@ export function namespacePlanOf(
   const widened = edited
     .filter((name) => selectsAll(after, name) && !selectsAll(before, name))
     .map((egressIP) => ({ egressIP, isNew: !before.egressIPs.has(egressIP) }));
+  const replaced = replacementsBetween(before, after);
   if (!hasNamespaces(snapshot)) {
     const isEdit = edited.some((name) => before.egressIPs.get(name)?.namespaceSelector);
     const unjudged = isEdit ? NO_NAMESPACES : '';
-    return { changes: [], warnings: [], deselected: [], unserved: [], widened, unjudged };
+    return { changes: [], warnings: [], deselected: [], unserved: [], widened, replaced, unjudged };
   }
   const edits = { edited: new Set(edited), relabelled };
   const changes = changesOf(snapshot, [before, after], edits, results);
@@ -103,7 +112,24 @@ export function namespacePlanOf(
   const warnings = isEdit ? newWarnings(before, after) : [];
   const losses = lossesBy(snapshot, [before, after], changes, results);
   const unjudged = warnings ? '' : 'there are too many combinations to compare all selectors';
-  return { changes, warnings: warnings ?? [], ...losses, widened, unjudged };
+  return { changes, warnings: warnings ?? [], ...losses, widened, replaced, unjudged };
+}
+
+/** The EgressIP of a claim releases its pods by itself. */
+function replacementsBetween(before: World, after: World): readonly Replacement[] {
+  const deleted = [...before.egressIPs.values()].filter(
+    ({ name, claim }) => claim === undefined && !after.egressIPs.has(name),
+  );
+  if (deleted.length === 0) return [];
+  const index = new LabelIndex(before.namespaces.values());
+  const namespacesOf = (old: EgressIP): readonly string[] => selectedBy(old, index) ?? [];
+  const heirs = selectingIn(after, new Set(deleted.flatMap(namespacesOf)));
+  return deleted.flatMap((old) => {
+    const successor = namespacesOf(old)
+      .flatMap((namespace) => heirs.get(namespace) ?? [])
+      .find(({ podSelector }) => canSharePods(old.podSelector, podSelector));
+    return successor === undefined ? [] : { deleted: old.name, successor: successor.name };
+  });
 }
 
 /** Also future namespaces without labels. An earlier release did not observe the selectors. */

@@ -1,6 +1,7 @@
 /** Components of Sluice that do not work, and why the log may be out of date. */
 import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
 import { count, moment } from '../../core/sentences.ts';
+import type { RefusedPods } from '../../core/undefined-request.ts';
 import { ISOLATED, isolationOf, unconfirmedOf } from '../account.ts';
 import type { Snapshot } from '../snapshot.ts';
 import type { Kind, Problem } from './problem.ts';
@@ -20,6 +21,7 @@ export interface Health {
   readonly unconfirmed?: string | undefined;
   /** Each stream whose settings harm Sluice, with those settings. */
   readonly faultyStreams?: readonly string[];
+  readonly refusedPods?: RefusedPods | undefined;
 }
 
 const DOWN: Kind = {

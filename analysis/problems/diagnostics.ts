@@ -21,6 +21,7 @@ import { northboundProblems } from './northbound.ts';
 import { managerProblems, namespaceListProblems, selectorProblems } from './objects.ts';
 import { outgoingProblems } from './outgoing.ts';
 import type { Problem } from './problem.ts';
+import { REFUSED_PODS, refusedPodProblems } from './refused-pods.ts';
 import { routingProblems } from './routing.ts';
 import { transportProblems, untunnelledIn } from './transports.ts';
 
@@ -116,6 +117,13 @@ export const diagnostics: readonly Diagnostic[] = [
     applies: (snapshot) => !snapshot.knows('components'),
     find: northboundProblems,
   },
+  {
+    subject: REFUSED_PODS,
+    needs: [],
+    traits: [],
+    find: (_, nowMs, { refusedPods }) =>
+      refusedPods ? refusedPodProblems(refusedPods, nowMs) : [],
+  },
   // The watcher names the EgressIPs with doubtful selectors, and each reading has those.
   { subject: 'selectors', needs: ['egressips', 'namespaces'], traits: [], find: selectorProblems },
   { subject: 'Sluice itself', needs: ['components'], traits: [], find: namespaceListProblems },
@@ -143,9 +151,14 @@ export interface Unchecked {
 }
 
 /** The subjects about which the list of problems says nothing, good or bad. */
-export function uncheckedIn(snapshot: Snapshot): readonly Unchecked[] {
+export function uncheckedIn(
+  snapshot: Snapshot,
+  { refusedPods }: Health = {},
+): readonly Unchecked[] {
   const bySubject = Map.groupBy(applicableTo(snapshot), ({ subject }) => subject);
-  return [...bySubject].flatMap(([subject, group]) => {
+  const lacksEvents = refusedPods !== undefined && refusedPods.requests === undefined;
+  return [...bySubject].flatMap(([subject, group]): Unchecked | [] => {
+    if (subject === REFUSED_PODS && lacksEvents) return { subject, lacks: ['events'] };
     const needed = new Set(
       group.flatMap(({ needs, wants }) => needs.concat(wants?.(snapshot) ?? [])),
     );

@@ -40,6 +40,7 @@ import {
 } from './install.ts';
 import { logFindings } from './log.ts';
 import { rangeFindings } from './ranges.ts';
+import { refusedPodFindings } from './refused-pods.ts';
 import { restartFindings } from './restart.ts';
 import { rightsFinding } from './rights.ts';
 import { settingFindings, type Settings } from './settings.ts';
@@ -76,8 +77,10 @@ async function findingsOf(
   terminal: Terminal,
 ): Promise<readonly Finding[]> {
   const release = await releaseOf(cluster, options, namespace, terminal.signal);
+  const get = (path: string): Promise<KubeAnswer> => cluster.get(path, terminal.signal);
   const findings = [
     ...(await inCluster(cluster, release, terminal)),
+    ...(options['events'] === false ? [] : await refusedPodFindings(get, terminal.nowMs())),
     ...(await inRelease(release, options, terminal)),
   ];
   const isSmall = (pod: unknown): boolean =>

@@ -20,6 +20,7 @@ export const check = (terminal: Terminal): CommandSpec => ({
       description: 'check again for so long while there is a problem',
       initial: '0s',
     },
+    { flags: '--no-events', description: 'do not read the Events of OVN-Kubernetes' },
     output('text', 'json'),
     ...connectionOptions,
   ],

@@ -2,6 +2,7 @@
 import { connect } from 'node:net';
 import { OLD_DEFAULT_SERVER } from '../../adapters/old-names.ts';
 import type { Options, OptionSpec } from '../../adapters/command-line.ts';
+import type { OpenCluster } from '../../adapters/kubernetes/cluster.ts';
 import { ApiError, isTransient } from '../../adapters/nats/api.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
 import type { LogOptions } from '../../adapters/nats/options.ts';
@@ -71,7 +72,7 @@ export function settingsOf(options: Options): Settings {
 export async function withLog<T>(
   options: Options,
   terminal: Terminal,
-  use: (log: NatsLog, place: string) => Promise<T>,
+  use: (log: NatsLog, place: string, cluster?: OpenCluster) => Promise<T>,
 ): Promise<T> {
   const way = await wayOf(options, terminal);
   const ignored = new Set<string>();
@@ -79,7 +80,7 @@ export async function withLog<T>(
     const onIgnored = (why: string): void => void ignored.add(why);
     const log = await opened({ ...way.settings, onIgnored }, way.place);
     try {
-      return await use(log, way.place);
+      return await use(log, way.place, way.cluster);
     } finally {
       await log.close();
     }
@@ -94,6 +95,8 @@ export async function withLog<T>(
 interface Way {
   readonly settings: LogOptions;
   readonly place: string;
+  /** The log was found in this cluster. */
+  readonly cluster?: OpenCluster;
   readonly close?: () => Promise<void>;
 }
 

@@ -23,6 +23,7 @@ const MONITOR_PORT = 8222;
 interface ReleaseLog {
   readonly settings: LogOptions;
   readonly place: string;
+  readonly cluster: OpenCluster;
   readonly close: () => Promise<void>;
 }
 
@@ -36,7 +37,7 @@ export async function releaseOf(options: Options, terminal: Terminal): Promise<R
     const release = await findRelease(cluster, wanted, config.namespace, signal);
     const settings = await settingsOf(cluster, config, release, terminal);
     const place = `${release.name} in namespace ${release.namespace}`;
-    return { settings, place, close: () => cluster.close() };
+    return { settings, place, cluster, close: () => cluster.close() };
   } catch (error) {
     await cluster.close();
     throw error;

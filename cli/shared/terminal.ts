@@ -3,6 +3,7 @@ import type { CopyStatus } from '../../adapters/nats/services.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import type { OptionSpec } from '../../adapters/command-line.ts';
 import { deceptive, escapeOf } from '../../core/sentences.ts';
+import type { RefusedPods } from '../../core/undefined-request.ts';
 
 export interface Terminal {
   readonly out: (text: string) => void;
@@ -31,6 +32,8 @@ export interface Terminal {
   readonly egressIPGap?: string;
   /** Why a node may have died without a fact on the log, or ''. */
   readonly unconfirmed?: string;
+  /** Absent = the command does not look for them. */
+  readonly refusedPods?: RefusedPods;
   /** What the active assigner has answered, if it works. */
   readonly assignerAnswer?: CopyStatus | undefined;
   /** Leaves out the events that the running components show to be out of date. */

@@ -1,7 +1,12 @@
 /** The options and the help of `sluice status`. */
 import type { CommandSpec } from '../../adapters/command-line.ts';
 import { connectionOptions, excludedOption, settingsOf } from '../shared/connection.ts';
-import { directOptions, failOnOption, withWholeAnswers } from '../shared/direct/choice.ts';
+import {
+  directOptions,
+  failOnOption,
+  readingEvents,
+  withWholeAnswers,
+} from '../shared/direct/choice.ts';
 import { addressIn, nameOf } from '../shared/object-name.ts';
 import { output, type Terminal } from '../shared/terminal.ts';
 
@@ -49,6 +54,8 @@ export const status = (terminal: Terminal): CommandSpec => ({
       settings: settingsOf(options),
       failOn: options['failOn'] as 'problem' | 'warning' | undefined,
     } as const;
-    return withWholeAnswers(options, terminal, (log, to, place) => run(log, { ...ask, place }, to));
+    return withWholeAnswers(readingEvents(options), terminal, (log, to, place) =>
+      run(log, { ...ask, place }, to),
+    );
   },
 });

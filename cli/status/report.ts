@@ -33,6 +33,7 @@ import { type SelectionReport, selectionReportOf } from '../../analysis/why.ts';
 import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
 import { didYouMean } from '../../core/names.ts';
 import type { Failover } from '../../core/ways.ts';
+import type { RefusedPods } from '../../core/undefined-request.ts';
 import {
   type ComponentNow,
   type Components,
@@ -123,7 +124,7 @@ export class StatusReader {
   }
 
   /** Throws Failure 1 when the filter names an object that does not exist. */
-  report(asked: Components, nowMs: number): Report {
+  report(asked: Components, nowMs: number, refusedPods?: RefusedPods): Report {
     const known = withIsolation(asked, isolationOf(this.#snapshot));
     const { all, checkedMs, warnings, canMove } = known;
     const unconfirmed = known.unconfirmed || unconfirmedOf(this.#snapshot);
@@ -139,13 +140,13 @@ export class StatusReader {
     const troubles = builtInProblems(this.#snapshot, nowMs).filter(
       (one) => !isFiltered || one.egressIPs.some((name) => names.includes(name)),
     );
-    const found = problemsOf(this.#snapshot, nowMs, asked);
+    const found = problemsOf(this.#snapshot, nowMs, { ...asked, refusedPods });
     const problems = isFiltered ? concerning(found, chosen, this.#filter) : found;
     const last = lastEventsOf(this.#snapshot);
     const selectors = selectionReportOf(this.#snapshot, names);
     const failover = failoverIn(this.#snapshot);
     const chosenBy = chooserIn(this.#snapshot);
-    const unchecked = uncheckedIn(this.#snapshot);
+    const unchecked = uncheckedIn(this.#snapshot, { refusedPods });
     const { unread } = this.#snapshot;
     const next = isWell(problems) ? nextStepsFor(this.#snapshot, chosen, isFiltered) : undefined;
     const { pendingDecisions, headroom } = outlookOf(this.#snapshot, {

@@ -106,9 +106,9 @@ async function datedReport(
   reader: StatusReader,
   components: Components,
   ask: StatusAsk,
-  { nowMs, signal }: Terminal,
+  { nowMs, signal, refusedPods }: Terminal,
 ): Promise<Report> {
-  const report = reader.report(components, nowMs());
+  const report = reader.report(components, nowMs(), refusedPods);
   try {
     await reader.since.read(log, printedNames(report, ask), signal);
   } catch (error) {

@@ -80,6 +80,7 @@ const excusedReasons: Reasons = {
     'ReportedAsNodeAddress',
     'Outdated',
   ],
+  'no component reads Events': ['UndefinedRequest'],
   'it may be intended': [
     'NoMatchingNamespace',
     'UnsupportedTransport',

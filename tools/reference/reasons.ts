@@ -59,6 +59,9 @@ const addresses: Remedies = {
   ReportedAsNodeAddress:
     'Correct the [settings of the node](../operate/troubleshooting.md#settings-of-nodes).',
   NoMatchingNamespace: 'Correct the selectors, or the labels of the namespaces.',
+  UndefinedRequest:
+    'End the overlap, or [make the nodes forget]' +
+    '(../operate/troubleshooting.md#nodes-remember-a-deleted-egressip) the deleted EgressIP.',
   OverlappingSelectors: 'Correct the selectors, or the labels of the namespaces.',
 };
 
@@ -130,6 +133,8 @@ const plans: Remedies = {
   NoAddressLeft: 'List its addresses, or delete the EgressIP.',
   NamespaceDeselected: 'Correct the selectors, unless you mean it.',
   PodsDeselected: 'Correct the selectors, unless you mean it.',
+  ReplacedUnderNewName:
+    '[Release its pods first](../guide/egress-ip.md#rename-or-delete-an-egressip).',
   SelectsEveryNamespace: 'Correct the selectors, unless you mean it.',
   NodeSelectorMayBeIgnored: 'Use pools or a takeover if the selector must hold.',
   HoldEnds: 'Remove the address from the firewalls first.',

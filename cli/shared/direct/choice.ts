@@ -30,6 +30,9 @@ export function isDirect(options: Options): boolean {
   throw new Failure(exit.usage, `--${own} cannot be used with --${other}`);
 }
 
+/** For commands that also report the Kubernetes Events of OVN-Kubernetes. */
+export const readingEvents = (options: Options): Options => ({ ...options, readsEvents: true });
+
 type Use = (log: Answering, terminal: Terminal, place: string) => Promise<number>;
 
 /**
@@ -43,13 +46,20 @@ export async function withAnswers(
   namespace: string = '',
 ): Promise<number> {
   if (!isDirect(options))
-    return withLog({ ...options, hasDirect: true }, terminal, (log, at) => use(log, terminal, at));
+    return withLog({ ...options, hasDirect: true }, terminal, async (log, at, cluster) => {
+      if (options['readsEvents'] !== true) return use(log, terminal, at);
+      const { readRefusedPods } = await import('../refused-pods.ts');
+      const refusedPods = await readRefusedPods(log, cluster, options, terminal);
+      return use(log, { ...terminal, refusedPods }, at);
+    });
   const { directLog } = await import('./log.ts');
-  const { log, place, atMs, hasGaps, egressIPGap } = await directLog(options, terminal, namespace);
+  const direct = await directLog(options, terminal, namespace);
+  const { log, place, atMs, hasGaps, egressIPGap, refusedPods } = direct;
   const isGate = options['failOn'] !== undefined;
   const acceptsUnknown = isGate && !hasGaps;
   const gap = isGate && egressIPGap !== undefined && { egressIPGap };
-  const code = await use(log, { ...terminal, ...gap, acceptsUnknown, nowMs: () => atMs }, place);
+  const to = { ...terminal, ...gap, acceptsUnknown, refusedPods, nowMs: () => atMs };
+  const code = await use(log, to, place);
   return code === exit.fine && !acceptsUnknown ? exit.outdated : code;
 }
 

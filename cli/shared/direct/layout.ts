@@ -24,6 +24,9 @@ export const admissionKinds: readonly string[] = ['validating', 'mutating'].flat
 export const resourceOf = (apiVersion: string, plural: string): string =>
   `${apiVersion.includes('/') ? apiVersion.split('/')[0] : 'core'}/${plural}`;
 
+/** The Events of both APIs are kept under this name. */
+export const EVENT_RESOURCE: string = 'core/events';
+
 export const resources: ReadonlySet<string> = new Set([
   ...Object.values({ ...kinds, ...diagnosticKinds })
     .filter((kind) => kind !== kinds.Event && kind !== kinds.Machine)
@@ -60,6 +63,8 @@ export function gatheredAs(name: string, podsIn: readonly string[]): Gathered | 
   if (namespace !== undefined && !IN_NAMESPACE.test(file)) return undefined;
   const rest = file.replace(/\.\w+(\.gz)?$/, '');
   const resource = rest.split('/', 2).join('/');
+  if (resource === EVENT_RESOURCE)
+    return { root, isNeeded: namespace === 'default' && hasObjectsName(name) };
   const isNeeded =
     resource === 'core/pods' || /^pods\/([^/]+)\/\1$/.test(rest)
       ? podsIn.includes(namespace ?? '') ||

@@ -22,7 +22,7 @@ import { type Survey, surveyOf } from './survey.ts';
 /** No rule waits longer, so each state counts as lasting. */
 const LASTING_MS = 130_000;
 
-interface DirectLog extends Pick<Survey, 'hasGaps' | 'egressIPGap'> {
+interface DirectLog extends Pick<Survey, 'hasGaps' | 'egressIPGap' | 'refusedPods'> {
   readonly log: Answering;
   readonly place: string;
   readonly atMs: number;
@@ -74,7 +74,8 @@ export async function directLog(
       if (wanted.follow && !signal.aborted) await once(signal, 'abort');
     },
   };
-  return { log, place, atMs, hasGaps: survey.hasGaps, egressIPGap: survey.egressIPGap };
+  const { hasGaps, egressIPGap, refusedPods } = survey;
+  return { log, place, atMs, hasGaps, egressIPGap, refusedPods };
 }
 
 async function eventsOf(

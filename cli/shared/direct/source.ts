@@ -5,8 +5,9 @@ import { kinds } from '../../../core/kinds.ts';
 import { textsOf } from '../../../core/kube-object.ts';
 import { cut } from '../../../core/limits.ts';
 import type { KubeObject } from '../../../core/ports.ts';
+import { undefinedRequestIn } from '../../../core/undefined-request.ts';
 import { problemsOf } from '../files/validate.ts';
-import { placeOf, resourceOf, resources } from './layout.ts';
+import { EVENT_RESOURCE, placeOf, resourceOf, resources } from './layout.ts';
 import { parsePasted } from './pasted.ts';
 
 /** Objects that were read from a cluster together. */
@@ -75,6 +76,7 @@ export class Source {
     if (resources.has(resource) && !part.found.has(resource)) part.found.set(resource, []);
     if (Array.isArray(value['items']) || value['items'] === null)
       return this.#addValue(part, listOf(value['items']), file, { apiVersion, kind });
+    if (kind === 'Event') return this.#addEvent(part, value, file);
     const known = part.found.get(resource);
     if (known !== undefined) this.#addObject(known, kind, value, file);
     else if (/^(?!(node|egressip)s?$)[a-z\d]+$/i.test(kind) && apiVersion !== '')
@@ -82,6 +84,12 @@ export class Source {
     else if (Object.hasOwn(value, 'metadata'))
       this.gaps.add(`${file} has an object with a wrong kind or apiVersion, which is left out`);
     else this.gaps.add(noObjectsIn(file));
+  }
+
+  #addEvent({ found }: Part, event: JsonObject, file: string): void {
+    const known = found.get(EVENT_RESOURCE) ?? [];
+    found.set(EVENT_RESOURCE, known);
+    if (undefinedRequestIn(event) !== undefined) this.#addObject(known, 'Event', event, file);
   }
 
   #addObject(known: Keyed[], kind: string, object: JsonObject, file: string): void {
@@ -108,6 +116,7 @@ export const noObjectsIn = (file: string): string =>
 
 /** What a server has stored was valid for its own CRD, so only the types of its values count. */
 function whyInvalid(kind: string, object: JsonObject, isStored: boolean): string | undefined {
-  const problems = Object.hasOwn(kinds, kind) ? problemsOf(kind, object) : [];
+  const hasSchema = Object.hasOwn(kinds, kind) && kind !== 'Event';
+  const problems = hasSchema ? problemsOf(kind, object) : [];
   return problems.find(({ isWrongType }) => isWrongType || !isStored)?.message;
 }

@@ -23,6 +23,11 @@ import { ownerOf } from '../../../core/events/claims.ts';
 import { primaryIfaddr } from '../../../core/node-annotations.ts';
 import type { Collection, KubeAnswer, KubeObject } from '../../../core/ports.ts';
 import { list } from '../../../core/sentences.ts';
+import {
+  type RefusedPods,
+  UNDEFINED_REQUESTS,
+  undefinedRequestsIn,
+} from '../../../core/undefined-request.ts';
 import { exit, Failure } from '../failure.ts';
 import { platformOf } from '../platform.ts';
 import { DUMP_ADVICE, egressIPGapText, NO_EGRESSIP_ADVICE } from './advice.ts';
@@ -41,6 +46,7 @@ export interface Survey {
   readonly egressIPGap: string | undefined;
   readonly way: WayReported;
   readonly hasEgressIPs: boolean;
+  readonly refusedPods: RefusedPods;
   readonly knowledge: Knowledge;
   /** A sentence each. */
   readonly unknown: readonly string[];
@@ -73,9 +79,10 @@ export async function surveyOf(objects: Objects, frrIn: string | undefined): Pro
   if (nodes === undefined) throw reader.lacks(NODES);
   if (egressIPs === undefined && !isRouted) throw reader.lacks(EGRESSIPS);
   const platform = platformOf(infrastructures ?? [], nodes) || 'None';
-  const [frr, way] = await Promise.all([
+  const [frr, way, refusedPods] = await Promise.all([
     isRouted ? readRouting(reader, frrIn) : undefined,
     wayIn(objects, nodes, egressIPs ?? [], platform),
+    refusedPodsIn(objects, egressIPs ?? []),
     isCloud(platform)
       ? reader.read(CloudPrivateIPConfig.collection)
       : readHostSettings(reader, nodes, egressIPs ?? []),
@@ -122,6 +129,7 @@ export async function surveyOf(objects: Objects, frrIn: string | undefined): Pro
     frrNamespace: frr?.namespace ?? '',
     way,
     hasEgressIPs: egressIPs !== undefined,
+    refusedPods,
     knowledge: {
       known: new Set([...reader.known, ...(wayNotes.length === 0 ? ['way'] : [])]),
       objects: reader.raw,
@@ -196,6 +204,17 @@ async function readRouting(reader: Reader, given: string | undefined): Promise<F
   if (reader.unknown.has('pods') && states?.includes('Established'))
     reader.lists.delete(collection);
   return frr;
+}
+
+/** Events prove nothing by their absence, so it is no gap if they cannot be read. */
+async function refusedPodsIn(
+  objects: Objects,
+  egressIPs: readonly KubeObject[],
+): Promise<RefusedPods> {
+  const listing = await objects.list(UNDEFINED_REQUESTS);
+  const events = listing === 'absent' ? [] : listing;
+  const requests = 'unknown' in events ? undefined : undefinedRequestsIn(events);
+  return { requests, existing: new Set(egressIPs.map(({ metadata }) => metadata.name)) };
 }
 
 function peeringNote({ raw }: Reader): string {

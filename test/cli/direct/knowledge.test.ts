@@ -78,8 +78,9 @@ describe('a role with few rights', () => {
     const probes = { subject: 'whether the nodes answer', lacks: ['probes'] };
     const rules = { subject: 'the rules of OVN', lacks: ['northbound'] };
     const components = { subject: 'Sluice itself', lacks: ['components'] };
+    const events = { subject: "pods' former EgressIPs", lacks: ['events'] };
     const selectors = { subject: 'selectors', lacks: ['namespaces'] };
     assert.deepEqual(await skipped('nothing'), [probes, rules, components]);
-    assert.deepEqual(await skipped(NAMESPACES), [probes, rules, selectors, components]);
+    assert.deepEqual(await skipped(NAMESPACES), [probes, rules, events, selectors, components]);
   });
 });

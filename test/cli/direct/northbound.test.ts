@@ -390,7 +390,13 @@ describe('the northbound databases', () => {
       const json = await ask([...words, join(folder, 'dump.json'), '-o', 'json']);
       const [{ next }] = [JSON.parse(json.out)].flat();
       assert.deepEqual(next.checked, ['assignments']);
-      assert.deepEqual(next.notChecked, ['probes', "OVN's rules", 'firewalls', 'real traffic']);
+      assert.deepEqual(next.notChecked, [
+        'probes',
+        "OVN's rules",
+        "pods' former EgressIPs",
+        'firewalls',
+        'real traffic',
+      ]);
       assert.match(next.steps.join(), /must-gather/);
     });
 

@@ -129,6 +129,7 @@ spec:
         - /sluice/bin/sluice.mjs
         - check
         - --wait=60s
+        - --no-events
         - --namespace={{ .Release.Namespace }}
         - --release={{ .Release.Name }}
         - --server={{ include "sluice.natsUrl" . }}
