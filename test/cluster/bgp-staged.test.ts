@@ -9,6 +9,8 @@ import { steps } from '../hooks.ts';
 /** Each of three turns takes a minute, and the first one waits for its cover. */
 const MAX_ROLLOUT_MS = 420_000;
 const MISTYPED_ASN = 56_002;
+/** Without a new hold time, each turn would take three minutes. */
+const CHANGED = { localASN: 65_002, holdTime: '30s' } as const;
 
 describe('BGP routing', function () {
   this.timeout(2 * MAX_ROLLOUT_MS);
@@ -94,22 +96,22 @@ describe('BGP routing', function () {
   }
 
   it('changes the local ASN one zone at a time, without a denial', async () => {
-    await edited({ localASN: 65_002 }, () => routers().every(({ asn }) => asn === 65_002));
+    await edited(CHANGED, () => routers().every(({ asn }) => asn === 65_002));
   });
 
   it('enables and disables BFD one zone at a time, without a denial', async () => {
-    const on = { localASN: 65_002, livenessDetection: 'bfd' };
+    const on = { ...CHANGED, livenessDetection: 'bfd', holdTime: '60s' };
     const profiles = (): unknown[] =>
       routers().flatMap((one) => one.neighbors.map(({ bfdProfile }) => bfdProfile));
     await edited(on, () => profiles().every((name) => name === 'cudn-bgp'));
-    await edited({ localASN: 65_002 }, () => profiles().every((name) => name === undefined));
+    await edited(CHANGED, () => profiles().every((name) => name === undefined));
   });
 
   it('adds and removes a zone without a write to the others', async () => {
     const before = system.get('frrconfigurations', objects()[0] ?? '').metadata.resourceVersion;
-    await system.create(config(['a', 'b'], { localASN: 65_002 }));
+    await system.create(config(['a', 'b'], CHANGED));
     await system.until('zone c is gone', () => objects().length === 2);
-    await system.create(config(['c', 'a', 'b'], { localASN: 65_002 }));
+    await system.create(config(['c', 'a', 'b'], CHANGED));
     await system.until('zone c is back', () => objects().length === 3);
     await system.untilPhase('cudnbgpconfigs', 'cluster', 'Ready');
     const after = system.get('frrconfigurations', objects()[0] ?? '').metadata.resourceVersion;
@@ -120,11 +122,11 @@ describe('BGP routing', function () {
     await untilAllRoute();
     fewestHops = Infinity;
     const mistyped = (): number => routers().filter(({ asn }) => asn === MISTYPED_ASN).length;
-    await system.create(config(zones, { localASN: MISTYPED_ASN }));
+    await system.create(config(zones, { ...CHANGED, localASN: MISTYPED_ASN }));
     await system.until('a zone has the wrong ASN', () => mistyped() > 0, MAX_ROLLOUT_MS);
     await system.untilIdle(5_000);
     assert.deepEqual([mistyped(), nextHops()], [1, zones.length - 1]);
-    await system.create(config(zones, { localASN: 65_002 }));
+    await system.create(config(zones, CHANGED));
     await untilAllRoute();
     assert.equal(fewestHops, zones.length - 1);
   });

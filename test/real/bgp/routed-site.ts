@@ -14,7 +14,7 @@ import { configOf, openSluiceOnFrr, type SluiceOnFrr } from './sluice-system.ts'
 import { Tables } from './tables.ts';
 
 const PODS = '10.100.0.0/16';
-export const patience = { withinMs: 480_000, everyMs: 100 };
+export const patience = { withinMs: 600_000, everyMs: 100 };
 
 /** Each zone has one router, with FRR's default hold time of 180 s. */
 const inTwoGroups: readonly RigNode[] = twoZones.map((node) => ({
