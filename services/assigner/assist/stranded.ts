@@ -8,7 +8,7 @@ import { hasLabel, hasRecord } from './label-state.ts';
 import { type Displaced, type OtherNodes, suits } from './other-nodes.ts';
 import { readingsOf } from './selectors.ts';
 
-/** Without a cloud, a status is empty only for some milliseconds of a move. */
+/** A move leaves an address without a status and a request to the cloud only for milliseconds. */
 const EMPTY_STATUS_MS: number = 2_000;
 
 /**
@@ -71,9 +71,10 @@ export class Stranded {
 
   #dueMs({ label }: NodeState, { egressIP, address }: Displaced): number {
     const { cloud, cloudConfigs } = this.#state;
-    const dueMs = Math.max(egressIP.observedMs, label.changedMs) + EMPTY_STATUS_MS;
-    if (!cloud) return dueMs;
-    return Math.max(dueMs, cloudDeadlineMs(egressIP, cloudConfigs.has(address.text)));
+    const { observedMs, releasedMs } = egressIP;
+    const dueMs = Math.max(observedMs, releasedMs, label.changedMs) + EMPTY_STATUS_MS;
+    const isRequested = cloud && cloudConfigs.has(address.text);
+    return isRequested ? Math.max(dueMs, cloudDeadlineMs(egressIP, isRequested)) : dueMs;
   }
 }
 

@@ -27,6 +27,8 @@ export function observeCloudPrivateIPConfig(
   const before = nodesOf(state.cloudConfigs.get(text));
   if (config === undefined) state.cloudConfigs.delete(text);
   else state.cloudConfigs.set(text, config);
+  if (config === undefined)
+    for (const egressIP of state.requesters.of(text)) egressIP.releasedMs = atMs;
   const now = nodesOf(config);
   const left = before.filter((node) => !now.includes(node));
   for (const node of left) removeFrom(state, node, text);

@@ -74,6 +74,8 @@ export class EgressIPState {
   /** That fact, and its time. */
   observedIn: Cause | undefined = undefined;
   observedMs = 0;
+  /** When the CloudPrivateIPConfig of one of its addresses last disappeared. */
+  releasedMs = 0;
   /** Assist: its selector, and what its nodes show about the built-in controller. */
   own: OwnSelector | undefined = undefined;
   evidence: Reading | undefined = undefined;

@@ -61,4 +61,10 @@ describe('assist is no worse than no Sluice', () => {
         { cloudCallMs: 10_000 },
         { ...at(22, 'node loses its network but stays Ready', 'n1'), toMs: 22_000 + pauseMs },
       ));
+
+  it('when the small size is cut off on one of two egress nodes of a cloud', () =>
+    assertHarmless(
+      { egressNodes: ['n1', 'n2'], sluiceNodes: ['n1'], cloudCallMs: 3_000 },
+      at(27, 'node loses its network but stays Ready', 'n1'),
+    ));
 });
