@@ -16,7 +16,7 @@ $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: format coverage generate test-scheduled help demo test test-all test-shipped test-more test-long quick contract e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack shapes idle pictures docs chart dist publish image proto deps node rest bundle
+.PHONY: format coverage generate test-scheduled test-hosted test-compatibility help demo test test-all test-shipped test-more test-long quick contract e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack shapes idle pictures docs chart dist publish image proto deps node rest bundle
 
 ##@ Every day
 
@@ -73,6 +73,12 @@ test-long: proto ## what CI runs after test: test-shipped and test-more in one r
 
 test-scheduled: proto ## the files that CI leaves to its weekly run
 	@$(NODE) test/run.ts test-scheduled
+
+test-hosted: proto ## all checks and tests that need neither kubelets nor a lab; needs root
+	@$(NODE) test/run.ts test-hosted
+
+test-compatibility: proto ## old logs, upgrades and the oldest supported versions; needs micromamba and promtool
+	@$(NODE) test/run.ts test-compatibility
 
 test-all: proto ## all checks and tests; the last lines count what this machine had to skip
 	@$(NODE) test/run.ts test-all
@@ -156,7 +162,7 @@ $(GENERATED): $(PROTOS) proto/generate.sh tools/decoders.ts $(INSTALLED) | node
 $(PAGE): $(wildcard cli/ui/page/* cli/ui/page/data/* cli/ui/wire.ts) tools/page.sh $(INSTALLED) | node
 	@sh tools/page.sh
 
-PINNED_GOALS := $(filter tools test-all test-shipped test-more test-long test-scheduled,$(MAKECMDGOALS))
+PINNED_GOALS := $(filter tools test-all test-shipped test-more test-long test-scheduled test-hosted test-compatibility,$(MAKECMDGOALS))
 SERVER_GOALS := $(PINNED_GOALS) $(filter demo test up contract clouds chaos attack bench idle,$(MAKECMDGOALS))
 PREFETCH := $(if $(strip $(SERVER_GOALS)),$(if $(PINNED_GOALS),PINNED=1) sh tools/prefetch.sh &)
 

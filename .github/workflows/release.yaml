@@ -11,8 +11,21 @@ jobs:
   test:
     uses: ./.github/workflows/ci.yaml
 
+  compatibility:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - uses: mamba-org/setup-micromamba@v2
+      - run: sudo sh tools/debian.sh prometheus
+      - run: make test-compatibility
+
   release:
-    needs: test
+    needs: [test, compatibility]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions:

@@ -23,6 +23,33 @@ jobs:
       - uses: ./.github/actions/setup
       - run: make ${{ matrix.search }}
 
+  hosted:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - uses: mamba-org/setup-micromamba@v2
+      - run: sudo sh tools/debian.sh lua5.4 prometheus openvswitch-common podman crun docker-registry
+      - name: Allow the user namespaces that tests make
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: sudo env "PATH=$PATH" CI=true MOTO=1 make test-hosted
+
+  clouds:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - run: make clouds
+      - run: make shapes
+        if: ${{ !cancelled() }}
+
   # Kubelets and real routers need root and cgroup v1 on a machine of your own (CONTRIBUTING.md).
   all:
     runs-on: [self-hosted, linux, x64, cgroup-v1]
@@ -45,8 +72,4 @@ jobs:
       - run: make test-scheduled
         if: ${{ !cancelled() }}
       - run: make e2e
-        if: ${{ !cancelled() }}
-      - run: make clouds
-        if: ${{ !cancelled() }}
-      - run: make shapes
         if: ${{ !cancelled() }}

@@ -105,6 +105,9 @@ const clientFaults: readonly string[] = [
   'servers/adapters/nats-{company,faults,header,loss,read,silence,storage,tls}.test.ts',
 ];
 
+/** A hosted runner has neither cgroup v1 for the kubelets, nor Debian's FRR and OVN. */
+const withKubeletsOrLab: readonly string[] = ['e2e/**', 'real/{bgp,egress,rollouts}/**'];
+
 const shipped: Plan = {
   isPinned: true,
   hasChecks: false,
@@ -198,6 +201,22 @@ export const plans: Readonly<Record<string, Plan>> = {
     patterns: ['{simulator,chaos,real}/**', '**'],
     after: ['test', 'test-shipped', 'test-more'],
     maySkip: true,
+    seedShare: 1,
+  },
+  'test-hosted': {
+    isPinned: true,
+    hasChecks: true,
+    patterns: ['{simulator,chaos,attack,chart}/**', '**'],
+    without: withKubeletsOrLab,
+    maySkip: true,
+    seedShare: 1,
+  },
+  'test-compatibility': {
+    isPinned: true,
+    hasChecks: false,
+    patterns: ['chart/upgrade.test.ts', 'compatibility/**', 'release/oldest*'],
+    tools: [...serverTools, 'kubectl'],
+    maySkip: false,
     seedShare: 1,
   },
   'test-all': {
