@@ -34,7 +34,9 @@ function judge(state: Simulation, neighbor: string, before: Table | undefined): 
   const routers = selected
     .filter((node) => hops.has(node) || before?.routers.includes(node))
     .filter((node) => !dead.has(node) && !cut.includes(node) && !cut.includes(neighbor));
-  const isOwed = routers.length > 1 && routers.some((node) => !drained.has(node));
+  // To drain all routers of a neighbor is to ask for the end of its routes.
+  if (routers.every((node) => drained.has(node))) return { hasRoute: hops.size > 0, routers: [] };
+  const isOwed = routers.length > 1;
   if (isOwed && hops.size === 1) state.sometimes('a neighbor kept one of two routes');
   if (isOwed && hops.size === 0 && before?.hasRoute && !hasPathJustFailed(state))
     state.fail(NAME, `${neighbor} has no route, although it had ${routers.join(' and ')}`);

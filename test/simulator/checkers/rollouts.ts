@@ -202,9 +202,10 @@ function judge(state: Simulation): readonly string[] {
     .join('; ');
   const says = `the config is ${phase} with ${unmet}`;
   const behind = routers.filter((node) => !isCurrent(state, node) || !hasSession(state, node));
-  // The old pool and its neighbors must stay while the whole new one is drained.
-  const hasOldPool = establishedIn(state).some(({ node }) => !routers.includes(node));
-  const isMoveHeld = hasOldPool && routers.every((node) => drained.has(node));
+  // An old router and its neighbors must stay while all its successors are drained.
+  const isMoveHeld = establishedIn(state)
+    .filter(({ node }) => !routers.includes(node))
+    .some(({ node }) => withSameNeighbors(state, node).every((other) => drained.has(other)));
   if (behind.length === 0) {
     if (isMistyped || isCrowded || isMoveHeld) return [];
     state.sometimes(`all routers were current with ${state.shape.routing} neighbors`);
