@@ -4,18 +4,23 @@ import { editOf, waysOut } from '../../../core/rollout.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { list } from '../../../core/sentences.ts';
 import { type ConditionResult, failed, inProgress } from '../conditions/condition.ts';
-import { conflictRemedy, conflictText, isCertain } from './foreign.ts';
+import { peersOf } from './draft.ts';
+import { conflictRemedy, conflictText, type ForeignConflict, isCertain } from './foreign.ts';
 import { passwordAdvice } from './passwords.ts';
 import { needsManualCheck, whyMoveIsHeld } from './moves.ts';
 import { type Progress, rolloutStates } from './progress.ts';
 import type { Rollout } from './rollout.ts';
 import type { Scene } from './scene.ts';
+import { type Target, targetsOf } from './targets.ts';
 
 const TYPE = 'FRRConfigurationApplied';
 const MAX_NAMED = 10;
 
 /** A peer takes up to four minutes, and the report of its session three. */
 const MAX_MOVE_MS = 480_000;
+
+/** The watcher shows an accepted write within this time. */
+const MAX_WRITE_MS: number = 10_000;
 
 type Router = Progress & { readonly node: string };
 
@@ -66,14 +71,26 @@ export function rolloutCondition(scene: Scene, rollout: Rollout): ConditionResul
 
 /** Undefined = no object of someone else conflicts on a router that needs no turn. */
 export function conflictCondition(
-  { config }: Scene,
-  { conflicts, outdated }: Rollout,
+  scene: Scene,
+  { conflicts, outdated, targets }: Rollout,
 ): ConditionResult | undefined {
-  const conflict = conflicts.find((one) => isCertain(one) && !outdated.has(one.node));
+  const { config, times } = scene;
+  // Where the release of frr-k8s decides, a write that does not arrive shows its answer.
+  const isDenied = ({ isRefused, node }: ForeignConflict): boolean =>
+    isRefused &&
+    targetsOf(targets, node).some((target) => !hasReached(target, node)) &&
+    times.isOver('denied', MAX_WRITE_MS);
+  const conflict = conflicts
+    .filter(({ node }) => !outdated.has(node))
+    .find((one) => isCertain(one) || isDenied(one));
   if (conflict === undefined) return undefined;
   const message = `${conflictText(conflict)}; ${conflictRemedy(config, conflict)}`;
   return failed(TYPE, failureReasons.FRRConfiguration, message);
 }
+
+const hasReached = ({ destination, peers }: Target, node: string): boolean =>
+  destination?.observedNodes.has(node) === true &&
+  peers.isSubsetOf(peersOf(destination.observed?.spec ?? ''));
 
 const isUnderWay = ({ state, because, hasConflict }: Progress): boolean =>
   !hasConflict && (state !== 'Queued' || because !== undefined);

@@ -114,6 +114,13 @@ describe('a first config beside the object of someone else', () => {
       assert.match(screen.text().replace(/\s+/g, ' '), words);
     });
 
+  it('names the other object if this release of frr-k8s refuses it without BFD', async () => {
+    const cluster = share(twoNodes(), 'a', { bfdProfile: 'fast' });
+    await cluster.config(givenConfig(configOf(manifest()))).rest();
+    await cluster.pass(MINUTE);
+    assert.match(cluster.message(APPLIED), /lb-a .*bfdProfile fast.*sluice.dev\/bfd-profile/);
+  });
+
   it('shares the session if only the spelling differs', async () => {
     const theirs = { holdTime: '3m0s', keepaliveTime: '1m0s', bfdProfile: 'fast' };
     const cluster = share(twoNodes(), 'ab', theirs);

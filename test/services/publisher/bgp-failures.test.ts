@@ -27,14 +27,18 @@ const WHY =
 const DENIED = answer(403, {}, WHY);
 
 /** bgp waits for cudn-bgp-a and cudn-bgp-b; writes of cudn-bgp-a get this answer. */
-async function failing(given: KubeAnswer): Promise<PublisherHarness> {
+async function failing(
+  given: KubeAnswer,
+  reason = 'Applying',
+  message = 'being applied',
+): Promise<PublisherHarness> {
   const bench = routingHarness();
   const uid = config(bench);
   bench.model.fault = ({ method, path, body }) => {
     const target = method === 'POST' ? (body as Json).metadata?.name : path.split('?')[0];
     return String(target).endsWith('cudn-bgp-a') ? given : undefined;
   };
-  const applying = condition(TYPE, 'False', 'Applying', 'being applied');
+  const applying = condition(TYPE, 'False', reason, message);
   bench.receive('bgp', configDecided(uid, 'Configuring', [applying]));
   return await bench.append('bgp', frr(), decided('FRRConfiguration', 'cudn-bgp-b'));
 }
@@ -52,6 +56,11 @@ describe('a write that an admission webhook denies', () => {
     const { reason, message } = standing(bench, TYPE);
     assert.deepEqual([reason, phaseOf(bench)], ['ApplyFailed', 'Degraded']);
     assert.equal(message, `FRRConfiguration cudn-bgp-a is denied: ${WHY}`);
+  });
+
+  it('keeps the cause that bgp has found', async () => {
+    const bench = await failing(DENIED, 'ApplyFailed', 'theirs conflicts');
+    assert.match(standing(bench, TYPE).message, /^theirs conflicts; .* is denied/);
   });
 
   it('is retried even if the clock was set back', async () => {

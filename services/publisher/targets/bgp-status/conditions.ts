@@ -47,7 +47,7 @@ export function desiredStatus(
       if (!all.has(condition.type))
         all.set(condition.type, timed(condition, generation, atMs, known));
   for (const { atMs, phase: _, ...condition } of failures)
-    all.set(condition.type, timed(condition, bgp.generation, atMs, known));
+    all.set(condition.type, timed(withCause(condition, bgp), bgp.generation, atMs, known));
   const phase = worstPhase([
     bgp.phase,
     configPhase(current?.phase ?? 'Ready'),
@@ -64,6 +64,16 @@ export function desiredStatus(
     conditions: [...all.values()],
     aws: current?.status ?? bgp.details ?? '',
   };
+}
+
+/** The refusal of a webhook does not name the other object, which bgp may know. */
+function withCause(failure: Condition, { conditions }: BgpConclusion): Condition {
+  const cause = conditions.find(
+    ({ type, reason }) => type === failure.type && reason === failure.reason,
+  );
+  return cause === undefined
+    ? failure
+    : { ...failure, message: `${cause.message}; ${failure.message}` };
 }
 
 /** The phase as a condition: `kubectl wait` and GitOps tools look for it. */
