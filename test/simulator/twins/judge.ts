@@ -73,7 +73,8 @@ function compareTraffic(state: Simulation, twins: Twins, egressIP: string): void
     if (allowance !== undefined) continue;
     const isUnassigned = sample.hosts.get(egressIP)?.length === 0;
     if (isUnassigned && inCloudMs < cloudTimeOfMoves(state, twins.faults, sample.atMs)) {
-      inCloudMs += TICK_MS;
+      // Only a running manager can finish a move.
+      if (sample.isManagerRunning) inCloudMs += TICK_MS;
       continue;
     }
     const period = periodOf(twins.faults, sample.atMs);
