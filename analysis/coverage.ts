@@ -40,7 +40,14 @@ export function gapsIn(spans: readonly Span[]): readonly Span[] {
 }
 
 /** What is left of the doubts, where several sources cover the same time. */
-export function openDoubts(covered: readonly Covered[]): readonly Doubt[] {
+export function openDoubts(
+  all: readonly Covered[],
+  isWanted: (object: string) => boolean,
+): readonly Doubt[] {
+  const covered = all.map((source) => ({
+    ...source,
+    doubts: source.doubts.filter(({ object }) => isWanted(object)),
+  }));
   const sources = layersOf(covered);
   const byDepth = new Map<number, readonly Span[]>();
   const coveredAtMost = (most: number): readonly Span[] => {

@@ -113,7 +113,7 @@ export class NamespaceHistory {
   constructor({ observations, covered }: AddressPast) {
     this.#versions = versionsOf(observations.filter(({ object }) => !isEgressIP(object))).flat();
     this.#unknown = gapsIn(covered);
-    this.#doubts = openDoubts(covered).filter(({ object }) => object.startsWith(LABELS));
+    this.#doubts = openDoubts(covered, (object) => object.startsWith(LABELS));
   }
 
   /** Those that the EgressIP selected at any time of the span; undefined = not known. */

@@ -54,7 +54,7 @@ export function addressHistoryOf(
     return { ...period, selects: selectedOf(period.egressIP, selected), doubted };
   });
   const gaps = gapsIn(past.covered);
-  const doubts = openDoubts(past.covered).filter(({ object }) => isEgressIP(object));
+  const doubts = openDoubts(past.covered, isEgressIP);
   const unknown = [...gaps, ...doubts].filter(isAsked);
   const retainedMs = gaps[0]?.untilMs ?? Infinity;
   const { mayBeMixed = false } = past;

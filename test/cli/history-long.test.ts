@@ -75,7 +75,7 @@ describe('a long past', () => {
       const span = () => ({ fromMs: random.between(0, 12), untilMs: random.between(8, 20) });
       const doubts = () => range(3).map(() => ({ ...span(), object: random.one(['a', 'b']) }));
       const covered: Covered[] = range(3).map(() => ({ ...span(), doubts: doubts() }));
-      const open = openDoubts(covered);
+      const open = openDoubts(covered, () => true);
       for (const atMs of range(20)) {
         const isIn = (some: Covered['doubts']): boolean =>
           some.some((doubt) => doubt.object === 'a' && contains(doubt, atMs));
