@@ -1,7 +1,7 @@
 /** Nodes remember the former EgressIP of a pod, unless it has released the pod. */
 import assert from 'node:assert/strict';
 import { property } from '../../core/json.ts';
-import { CLAIMS, claimsIn, EGRESSIPS } from '../../core/kinds.ts';
+import { CLAIMS, claimsIn, EGRESSIPS, RANGES } from '../../core/kinds.ts';
 import { type WayName, wayOf } from '../../core/ways.ts';
 import { claimObject } from '../../dev/cluster/claim-objects.ts';
 import { failure } from '../../simulation/api-server.ts';
@@ -75,6 +75,18 @@ describe('the pods of a deleted claim', () => {
       await open(way);
       await replaceAndMoveTwice();
     });
+
+  it('get no other address from a successor that waits for a hand-over', async () => {
+    await open();
+    const [address] = pod.sources;
+    world.patch(`${RANGES}/dmz`, { spec: { handOver: [{ address, claim: 'shop/next' }] } });
+    fail('DELETE', 500, 3);
+    world.create(claimsIn('shop'), claimObject('shop', 'next', { range: 'dmz' }));
+    await world.writesOf(() => world.delete(CLAIM), 20_000);
+    assertLeavesWith('next');
+    assert.deepEqual(pod.sources, [address]);
+    assert.deepEqual(property(world.cluster.get(RANGES, 'dmz'), 'status', 'holds') ?? [], []);
+  });
 
   it('are released although the API server is busy at first', async () => {
     await open();
