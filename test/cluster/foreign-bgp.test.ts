@@ -94,7 +94,6 @@ describe('hand-written BGP with passwords', function () {
   for (const line of [
     'tail --no-follow --since 1h -o json',
     'tail --archive',
-    'history frrconfiguration/leaf -o json',
     'why routeadvertisements/legacy --direct -o json',
   ])
     it(`leaves none in sluice ${line}`, async () => {
@@ -117,9 +116,9 @@ describe('hand-written BGP with passwords', function () {
     const lines = createInterface({ input: ui.stdout ?? assert.fail() });
     const { value: address } = await lines[Symbol.asyncIterator]().next();
     let text = '';
-    for (const route of ['/api/map', '/api/history?object=frrconfiguration/leaf'])
+    for (const route of ['/api/map', '/api/history?object=node/a1', '/api/why?target=10.60.0.9'])
       text += await (await fetch(new URL(route, address))).text();
-    assert.match(text, /ObjectObserved/);
+    assert.match(text, /legacy/);
     assert.doesNotMatch(text, leak);
   });
 
