@@ -53,6 +53,15 @@ describe('a neighbor with two routers', function () {
       racks.assertFinished();
     });
 
+  it('is the only one whose report an undo waits for', async () => {
+    const racks = await routedRacks(ONE_RACK);
+    racks.edit(wrongAsn(racks));
+    await racks.pass(10);
+    racks.edit();
+    await racks.pass(2.5);
+    racks.assertFinished();
+  });
+
   it('gets a route back after its own reboot during a stopped rollout', async () => {
     const racks = await routedRacks(ONE_RACK);
     racks.edit(wrongAsn(racks));

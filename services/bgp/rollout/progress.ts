@@ -209,13 +209,15 @@ function verification(
   const isOverdue = times.isOver(wait, MAX_REPORT_DELAY_MS);
   // In a cloud, an earlier report may be about a peer that has been replaced since.
   const earliestMs = config.aws === undefined || isOverdue ? 0 : times.sinceMs(wait);
-  // A likely sign is enough where no further turn rests on it, as after an undo.
-  const isLikely = ({ peer, session }: Path): boolean =>
-    !isOnTrial && config.aws === undefined && state.reports.hasComeUp(node, peer, session);
+  // A likely sign is enough where no further turn rests on it, as after an undo. One new report
+  // speaks for all, because frr-k8s reads the sessions of a node together.
+  const hasComeUp = ({ peer, session }: Path): boolean =>
+    state.reports.hasComeUp(node, peer, session);
+  const isLikely = !isOnTrial && config.aws === undefined && scene.pathsOf(node).some(hasComeUp);
   const reported = scene
     .pathsOf(node)
     .filter(({ source }) => objects.some(({ name }) => name === source))
-    .map((path) => (isLikely(path) ? { ...path, confirmedMs: 0 } : path))
+    .map((path) => (isLikely ? { ...path, confirmedMs: 0 } : path))
     .filter(({ confirmedMs }) => confirmedMs >= earliestMs && state.hasReached(confirmedMs));
   const needed = new Set(turn.families).intersection(familiesOf(objects));
   // A neighbor that reboots long after a stop must not let the mistake through.

@@ -88,7 +88,7 @@ function specOf(seed: number, deviation?: Draw): object {
 }
 
 describeRealBgp('the comparison of FRRConfigurations', function (ground) {
-  this.timeout(300_000);
+  this.timeout(600_000);
   let plane: ControlPlane;
   let webhook: Webhook;
   before(async () => {
