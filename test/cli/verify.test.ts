@@ -4,9 +4,10 @@
 import assert from 'node:assert/strict';
 import { decode, encode } from '../../adapters/nats/envelope.ts';
 import { must } from '../../core/assert.ts';
-import type { StoredEvent } from '../../core/events/event.ts';
+import type { Cause, ServiceName, StoredEvent } from '../../core/events/event.ts';
 import type { Fact } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
+import { SKIPPED_SEQUENCES } from '../../core/ports.ts';
 import { decidingWorld, decisionsIn, say, see, verifyLog, withByte } from '../worlds/verify.ts';
 import type { World } from '../worlds/world.ts';
 import { egressIP, node, probe, seen, synced, where } from './scene.ts';
@@ -206,4 +207,50 @@ describe('sluice verify', () => {
       [['unexplained', 'assigner 5', 'egressip/prod-web']],
     );
   });
+});
+
+/** NATS continues a lost stream after a gap, while the simulated log begins again at 1. */
+function renumbered(stored: StoredEvent, lost: ServiceName, base: number): StoredEvent {
+  const { causes, positions = [], emptyCycles = [] } = stored;
+  const shift = (sequence: number, stream?: ServiceName): number =>
+    stream === lost && sequence > 0 ? base + sequence : sequence;
+  const shifted = ({ stream, sequence }: Cause): Cause => ({
+    stream,
+    sequence: shift(sequence, stream),
+  });
+  return {
+    ...stored,
+    ...shifted(stored),
+    causes: causes.map(shifted),
+    positions: positions.map(shifted),
+    emptyCycles: emptyCycles.map((cycle) => ({
+      ...cycle,
+      positions: cycle.positions.map((sequence, at) => shift(sequence, positions[at]?.stream)),
+    })),
+  };
+}
+
+describe('sluice verify after the loss of a stream', () => {
+  let world: World;
+
+  afterEach(() => world.end());
+
+  for (const lost of ['assigner', 'watcher'] as const)
+    it(`replays the next run without the old events of the ${lost}`, async () => {
+      world = await eventful();
+      await world.stop();
+      const history = world.events;
+      const base = world.log.events(lost).length + SKIPPED_SEQUENCES;
+      world.log.lose([lost]);
+      world.start();
+      await world.advance(1_000);
+      await see(world, seen(node('worker-2', 2, production)), probe('worker-2', true));
+      await see(world, written('worker-1'), synced('grpc'));
+      const later = world.events
+        .filter((stored) => !history.includes(stored))
+        .map((stored) => renumbered(stored, lost, base));
+      const { code, text } = await verifyLog(world, [...history, ...later]);
+      assert.match(text, /^assigner .* 3 runs$/m);
+      assert.equal(code, 0, text);
+    });
 });

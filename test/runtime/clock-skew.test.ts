@@ -9,6 +9,8 @@ import { runService } from '../../runtime/service-run.ts';
 import { initialStats } from '../../runtime/stats.ts';
 import { SimulatedClock, START_MS } from '../../simulation/clock.ts';
 import { gone } from '../adapters/nats-words.ts';
+import { egressIP, node, seen as nodeSeen, synced } from '../cli/scene.ts';
+import { decidingWorld, decisionsIn, say, see } from '../worlds/verify.ts';
 
 /** The first cycle begins a second after the events were read. */
 async function firstCycleAfter(events: readonly StoredEvent[]) {
@@ -60,6 +62,23 @@ describe('an event from a clock that is ahead', () => {
       const replayed = events.map((stored) => datedBy(stored, cycleMs));
       assert.deepEqual(applied, replayed);
     });
+
+  it('has its cycle recorded for a replay, even if that decides nothing', async () => {
+    const world = decidingWorld();
+    try {
+      await see(world, synced('off'), nodeSeen(node('worker-1', 1)));
+      await world.advance(1_000);
+      const readMs = world.nowMs;
+      const event = { kind: 'KindObserved', plural: 'networks', served: false } as const;
+      const atMs = readMs + 2 * MAX_SKEW_MS;
+      await say(world, 'watcher', { event, causes: [], summary: '', atMs });
+      await world.advance(1_000);
+      await see(world, egressIP('web', ['203.0.113.100']));
+      assert.equal(decisionsIn(world).at(-1)?.emptyCycles?.at(-1)?.atMs, readMs);
+    } finally {
+      await world.end();
+    }
+  });
 
   it('holds back each assurance until it is applied', async () => {
     const atMs = START_MS + 2 * MAX_SKEW_MS;

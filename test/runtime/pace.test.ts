@@ -21,7 +21,7 @@ describe('the rate limiter of a service', () => {
     assert.equal(pace.sendAtMs, 1_000_500);
   });
 
-  it('delays nothing when the clock was set back by minutes (seed 2159)', () => {
+  it('delays nothing when the clock was set back by minutes', () => {
     const { clock, pace } = clockAt(1_000_000);
     pace.sent(1);
     clock.atMs -= 350_000;

@@ -1,6 +1,7 @@
 /** The services under faults: each seed has its own cluster and faults; the checks are the same. */
 import assert from 'node:assert/strict';
 import type { Checker } from './checker.ts';
+import { replayed } from './checkers/log.ts';
 import type { Share } from './faults.ts';
 import { assertNoneFailed } from './passing.ts';
 import { type Plan, planOf, type Step } from './plan.ts';
@@ -45,6 +46,19 @@ describe('the services under simulated faults', function () {
       assert.equal(hashes[0]?.hash, hashes[1]?.hash, `seed ${seed}`);
       assert.notEqual(hashes[0]?.hash, (await simulate(planOf(seed + 1))).hash);
     }
+  });
+
+  it('fail sluice verify when a decision was altered', async () => {
+    let exchanged = 0;
+    const forger: Checker = {
+      name: 'forger',
+      onAppend: (_, { stored }) => {
+        if (stored.event.kind !== 'EgressIPDecided' || exchanged++ > 0) return;
+        Object.assign(stored.event, { mark: 50_999 });
+      },
+    };
+    const { failure } = await simulate(planOf(2), undefined, [forger, replayed()]);
+    assert.match(failure?.sentence ?? '', /^changed assigner \d+ egressip/);
   });
 
   it('report a failure with the few steps that cause it', async () => {

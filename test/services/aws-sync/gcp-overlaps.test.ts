@@ -1,5 +1,6 @@
 /** A write to a Cloud Router does not undo one that is under way. */
 import assert from 'node:assert/strict';
+import { setImmediate } from 'node:timers/promises';
 import { refusal } from '../../../dev/emulators/gcp/conventions.ts';
 import { foreignPeer, GcpBench, ours } from './gcp-bench.ts';
 import { MINUTE } from './json-bench.ts';
@@ -38,6 +39,27 @@ describe('a write to a Cloud Router', () => {
       await assertNoPeerIsLost(bench, ours(1));
       assert.ok(isLost);
     });
+
+  it('ends its wait when aws-sync stops', async () => {
+    const bench = withoutPeers();
+    let isWaiting = false;
+    bench.gcp.fault = ({ url }) => {
+      if (!url.includes('/operations?')) return undefined;
+      isWaiting = true;
+      return refusal(403, 'forbidden');
+    };
+    await bench.until('the wait', MINUTE, () => isWaiting);
+    const sleep = bench.clock.sleep.bind(bench.clock);
+    let skippedPauses = 0;
+    bench.clock.sleep = (ms, signal) => {
+      // An endless loop would block the test, so its pause never ends.
+      if (signal.aborted && ++skippedPauses > 100) return new Promise(() => {});
+      return sleep(ms, signal);
+    };
+    bench.restart();
+    await setImmediate();
+    assert.ok(skippedPauses < 20, `it polled ${skippedPauses} times without a pause`);
+  });
 
   for (const seconds of [20, 120])
     it(`waits for one of another user that takes ${seconds} s`, async () => {

@@ -1,6 +1,7 @@
 /** AWS: a peer at each endpoint for each router node (`docs/reference/clouds.md`). */
 import assert from 'node:assert/strict';
 import { must } from '../../../core/assert.ts';
+import { Killed } from './bench.ts';
 import {
   calls,
   existingPeer,
@@ -202,5 +203,29 @@ describe('aws-sync', () => {
     await s.bench.run(5 * MINUTE);
     assert.equal(calls(s, 'DeleteRouteServerPeer'), 0);
     s.bench.aws.check();
+  });
+});
+
+describe('a creation that is sent long after it was decided', () => {
+  it('is not repeated after a restart, while AWS does not list the peer yet', async () => {
+    const s = scene({ size: { zones: 1, nodes: 1 }, awsOptions: { lagsMs: [28_000] } });
+    const { bench } = s;
+    await bench.run(3 * MINUTE);
+    const before = calls(s, 'CreateRouteServerPeer');
+    const { latencyMs } = bench.network;
+    bench.onDecided = () => {
+      const isCreating = bench.state.inFlight.size > 0;
+      bench.network.latencyMs = isCreating ? 15_000 : latencyMs;
+    };
+    bench.network.onCall = (moment, action) => {
+      if (moment !== 'after' || action !== 'CreateRouteServerPeer') return;
+      bench.network.onCall = () => {};
+      bench.restart();
+      throw new Killed();
+    };
+    bench.region.forget(must(bench.region.livePeers()[0], 'a peer').id);
+    await bench.run(5 * MINUTE);
+    assert.equal(calls(s, 'CreateRouteServerPeer') - before, 1);
+    assert.equal(living(s).length, 2);
   });
 });

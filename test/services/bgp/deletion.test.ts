@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { Phase } from '../../../core/events/bgp.ts';
 import { BgpBench } from './bench.ts';
-import { awsEndpoints, givenAws, givenConfig, givenRouting } from './givens.ts';
+import { awsEndpoints, CONFIG_FINALIZER, givenAws, givenConfig, givenRouting } from './givens.ts';
 import { awsDecided } from '../publisher/bgp-decisions.ts';
 
 async function running(): Promise<BgpBench> {
@@ -64,6 +64,19 @@ describe('a CUDNBgpConfig that is deleted', () => {
     await cluster.remove('FRRConfiguration', 'cudn-bgp-us-east-1a').rest();
     assert.equal(cluster.configs.size, 0);
     assert.equal(cluster.routingState('late').phase, 'Pending');
+  });
+
+  it('deletes an FRRConfiguration that is reported after the config is gone', async () => {
+    const name = 'cudn-bgp-us-east-1a';
+    const created = (await BgpBench.ready('a')).object('FRRConfiguration', name);
+    assert.ok(created);
+    const cluster = BgpBench.withNodes('a');
+    cluster.config(givenConfig({ finalizers: [CONFIG_FINALIZER] })).decide();
+    assert.equal(cluster.desired.get(`FRRConfiguration/${name}`)?.desired, 'present');
+    cluster.dropConfig('cluster').decide();
+    cluster.put('FRRConfiguration', name, created);
+    await cluster.rest();
+    assert.deepEqual(cluster.names('FRRConfiguration'), []);
   });
 
   it('is released at once if frr-k8s is no longer served (rule B13)', async () => {

@@ -160,3 +160,13 @@ describe('a new CUDNBgpConfig', () => {
     assert.equal(cluster.configState().phase, 'Degraded');
   });
 });
+
+describe('a removed router label that bgp reads late', () => {
+  it('counts from the next cycle, so the last router of a zone keeps its sessions', async () => {
+    const cluster = await running();
+    cluster.label('worker-a', 'bgp_router');
+    cluster.nowMs += 30_000;
+    await cluster.rest();
+    assert.match(status(cluster), /^6 sessions/);
+  });
+});
