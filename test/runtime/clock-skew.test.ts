@@ -9,7 +9,7 @@ import { runService } from '../../runtime/service-run.ts';
 import { initialStats } from '../../runtime/stats.ts';
 import { SimulatedClock, START_MS } from '../../simulation/clock.ts';
 import { gone } from '../adapters/nats-words.ts';
-import { egressIP, node, seen as nodeSeen, synced } from '../cli/scene.ts';
+import { egressIP, node, seen as nodeSeen, synced, where } from '../cli/scene.ts';
 import { decidingWorld, decisionsIn, say, see } from '../worlds/verify.ts';
 
 /** The first cycle begins a second after the events were read. */
@@ -73,7 +73,7 @@ describe('an event from a clock that is ahead', () => {
       const atMs = readMs + 2 * MAX_SKEW_MS;
       await say(world, 'watcher', { event, causes: [], summary: '', atMs });
       await world.advance(1_000);
-      await see(world, egressIP('web', ['203.0.113.100']));
+      await see(world, egressIP('web', ['203.0.113.100'], where({})));
       assert.equal(decisionsIn(world).at(-1)?.emptyCycles?.at(-1)?.atMs, readMs);
     } finally {
       await world.end();

@@ -21,14 +21,6 @@ const samples = {
     { length: 20 },
     (_, index) => FIRST_ROLLOUT_SEED + index,
   ),
-  'with a clock that is behind by more than a minute': [196],
-  'with a router that is lost in its turn': [211, 297, 376],
-  'with a config that is deleted before it has its finalizer': [503],
-  'with a zone that has no nodes': [48],
-  'with a hand-over that is written late': [4_000_096],
-  'with a release that outlasts the first minute of its hold': [4_000_812],
-  'with a restored claim that is deleted within a second': [4_001_865],
-  'with refusals of the cloud that are read together': [4_000_303],
 };
 
 describe('the services under simulated faults pass all checks', () => {

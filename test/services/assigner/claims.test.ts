@@ -1,8 +1,10 @@
 /** The rules of ranges and claims. */
 import assert from 'node:assert/strict';
 import { MOST_HOLDS } from '../../../core/events/claims.ts';
+import type { Fact } from '../../../core/events/fact.ts';
 import { addressesOfRange } from '../../../services/assigner/claims/report.ts';
 import { Claims } from '../../../services/assigner/claims/state.ts';
+import { assigner } from '../../../services/assigner/service.ts';
 import { node, seen, where } from '../../facts.ts';
 import { withCapacity } from './capacity.ts';
 import { ClaimBench, HOUR } from './claims-bench.ts';
@@ -179,6 +181,28 @@ describe('a released address', () => {
       assert.equal(site.pass(HOUR - 10_000).state(BANK), 'AddressUnavailable');
       assert.equal(site.pass(20_000).state(BANK), 'Assigned 10.0.0.100');
     });
+
+  it('is held from the end of a hand-over that is written late', () => {
+    const site = withWeb();
+    const writes: Fact[] = [];
+    site.delayed = writes;
+    site.range(THREE, { handOver: [{ address: '10.0.0.102', claim: WEB }] }).pass(30_000);
+    site.delayed = undefined;
+    assert.equal(site.see(...writes).state(WEB), 'Assigned 10.0.0.102');
+    site.claim(BANK, { addresses: ['10.0.0.100'] });
+    assert.equal(site.pass(HOUR - 15_000).state(BANK), 'AddressUnavailable');
+    assert.equal(site.pass(20_000).state(BANK), 'Assigned 10.0.0.100');
+  });
+
+  it('asks a replay to judge its release at the same time, even without a decision', () => {
+    const site = withWeb();
+    site.delayed = [];
+    const { state, log } = site.drop('Claim', WEB).bench;
+    const service = assigner({ excluded: undefined });
+    service.apply(state, log.add('watcher', { kind: 'ClaimDeleted', name: WEB, uid: '' }));
+    const { events, more, dependsOnTime } = service.decide(state);
+    assert.deepEqual([events, more, dependsOnTime], [[], false, true]);
+  });
 
   it('does not count as recorded by a hold of all addresses that began earlier', () => {
     const site = withWeb().range(THREE, { record: 'complete uid-of-the-backup' }).pass(30_000);

@@ -276,6 +276,18 @@ describe('the prober', () => {
     }
   });
 
+  it('judges no node without a result by a probe from the time of its isolation', () => {
+    // The network returns before the grace time ends, after which the nodes are presumed reachable.
+    for (let to = 2_000; to < 3_000; to += 125) {
+      const timeline = new Timeline(4).cutOff({ from: 0, to });
+      timeline.fail(['worker-0'], { from: 0, to: to + 600 });
+      timeline.status = { items: [{ egressIP: '10.0.0.100', node: 'worker-0' }] };
+      timeline.watched.log.clear();
+      timeline.restart().until(() => timeline.lost.length > 0, to + 5_000);
+      assert.deepEqual(timeline.lost, [], `returned at ${to} ms`);
+    }
+  });
+
   it('is still isolated when nodes are deleted, until the others answer', () => {
     const timeline = new Timeline(3).cutOff({ from: 7000, to: 60_000 }).run(10_000);
     assert.equal(timeline.isolated, true);
