@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EGRESS_ASSIGNABLE } from '../../core/annotations.ts';
 import type { Beside } from '../../core/ways.ts';
-import { assignable, Site } from '../cluster/beside-site.ts';
+import { assignable, Site } from '../servers/cluster/beside-site.ts';
 import { count } from '../e2e/settings.ts';
 import { median, range } from './measure.ts';
 import type { Row } from './row.ts';

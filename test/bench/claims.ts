@@ -8,7 +8,7 @@ import { claimObject, claimsIn, rangeObject, ranges } from '../../dev/cluster/cl
 import { assignable, egressIPs } from '../../dev/cluster/objects.ts';
 import { openSystem, type System } from '../../dev/cluster/system.ts';
 import { type KubeObject, untilChanged, Watched } from '../../dev/cluster/watched.ts';
-import { namespaceObject } from '../cluster/tenants.ts';
+import { namespaceObject } from '../servers/cluster/tenants.ts';
 import { count } from '../e2e/settings.ts';
 import { tenantAt } from './cluster.ts';
 import { costOf, each, median, range, timed } from './measure.ts';

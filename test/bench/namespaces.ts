@@ -12,7 +12,7 @@ import { startControlPlane } from '../../dev/controlplane/controlplane.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { bundle } from '../chart/installed.ts';
 import { allRun, finish } from '../cli/process.ts';
-import { namespaceObject, podObject } from '../cluster/tenants.ts';
+import { namespaceObject, podObject } from '../servers/cluster/tenants.ts';
 import { tenantAt } from './cluster.ts';
 import { benchLargeMove } from './large-move.ts';
 import { appendTo, plain, writeLongLog } from './long-log.ts';

@@ -15,8 +15,8 @@ import { logins } from '../attack/logins.ts';
 import { families } from '../attack/objects.ts';
 import { openSite } from '../attack/site.ts';
 import { start } from '../cli/process.ts';
-import { drift } from '../cluster/bgp-drift.ts';
-import { untilRole } from '../cluster/roles.ts';
+import { drift } from '../servers/cluster/bgp-drift.ts';
+import { untilRole } from '../servers/cluster/roles.ts';
 import { range, timed } from './measure.ts';
 import type { Row } from './row.ts';
 

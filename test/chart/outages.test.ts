@@ -13,8 +13,8 @@ import {
 import { egressIPs, nodes } from '../../dev/cluster/objects.ts';
 import { applyPlatformCrds, platformKinds } from '../../dev/controlplane/crd.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
-import { assignable, Site } from '../cluster/beside-site.ts';
-import { patientProbes } from '../cluster/beside-steps.ts';
+import { assignable, Site } from '../servers/cluster/beside-site.ts';
+import { patientProbes } from '../servers/cluster/beside-steps.ts';
 import { documented } from '../e2e/documented.ts';
 import { steps } from '../hooks.ts';
 import { lacks } from '../lacks.ts';

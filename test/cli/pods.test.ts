@@ -16,7 +16,7 @@ import type { StoredEvent } from '../../core/events/event.ts';
 import { property } from '../../core/json.ts';
 import { EGRESSIPS, EVENTS, NODES } from '../../core/kinds.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
-import { namespaceObject, tenantEgressIP } from '../cluster/tenants.ts';
+import { namespaceObject, tenantEgressIP } from '../servers/cluster/tenants.ts';
 import { remove, setEgressIP, setNamespace, tenantsWorld } from '../worlds/tenants.ts';
 import type { World } from '../worlds/world.ts';
 import { logOf, screenAt } from './stage.ts';

@@ -14,7 +14,7 @@ import { eventually } from '../../dev/controlplane/wait.ts';
 import { parseRecord } from '../../services/assigner/claims/record.ts';
 import { namespace, trial } from '../chart/installed.ts';
 import { openSite, Site } from '../chart/site.ts';
-import { addLongHolds } from '../cluster/tenants.ts';
+import { addLongHolds } from '../servers/cluster/tenants.ts';
 import { steps } from '../hooks.ts';
 import { lacks } from '../lacks.ts';
 import { hasRelease, unpackRelease } from '../released.ts';

@@ -10,8 +10,8 @@ import {
 } from '../../dev/cluster/claim-objects.ts';
 import { egressIPs, markKey } from '../../dev/cluster/objects.ts';
 import { whichManager } from '../../dev/ovnkube/choice.ts';
-import { assignable, Site } from '../cluster/beside-site.ts';
-import { patientProbes } from '../cluster/beside-steps.ts';
+import { assignable, Site } from '../servers/cluster/beside-site.ts';
+import { patientProbes } from '../servers/cluster/beside-steps.ts';
 import { steps } from '../hooks.ts';
 import { Pod } from '../worlds/pod.ts';
 

@@ -5,8 +5,8 @@ import { type EgressIP, egressIPs, markKey } from '../../dev/cluster/objects.ts'
 import type { Audited } from '../../dev/controlplane/audit.ts';
 import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
 import { BUILT_IN_USER } from '../../dev/emulators/built-in/requests.ts';
-import { assignable, placedIn, Site } from '../cluster/beside-site.ts';
-import { patientProbes } from '../cluster/beside-steps.ts';
+import { assignable, placedIn, Site } from '../servers/cluster/beside-site.ts';
+import { patientProbes } from '../servers/cluster/beside-steps.ts';
 
 /** The built-in controller can choose one node of a pool, and one that is in none. */
 export const nodes: Readonly<Record<string, Labels>> = {

@@ -15,9 +15,9 @@ import { type PoolsWebhook, WEBHOOK_CONFIGURATION } from '../../dev/controlplane
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { whichManager } from '../../dev/ovnkube/choice.ts';
 import { Site as Commands } from '../chart/site.ts';
-import { assertHandsBack, editAll } from '../cluster/beside-pools-steps.ts';
-import type { Site } from '../cluster/beside-site.ts';
-import { assertFailover, assertNoMove, assertNoWrite } from '../cluster/beside-steps.ts';
+import { assertHandsBack, editAll } from '../servers/cluster/beside-pools-steps.ts';
+import type { Site } from '../servers/cluster/beside-site.ts';
+import { assertFailover, assertNoMove, assertNoWrite } from '../servers/cluster/beside-steps.ts';
 import { afterEachTest, steps } from '../hooks.ts';
 import {
   assertRuleHeld,

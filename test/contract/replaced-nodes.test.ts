@@ -5,8 +5,8 @@ import { nodes } from '../../dev/cluster/objects.ts';
 import { openApi } from '../../dev/controlplane/api.ts';
 import { tokenOf } from '../../dev/controlplane/rights.ts';
 import { whichManager } from '../../dev/ovnkube/choice.ts';
-import { assignable, Site } from '../cluster/beside-site.ts';
-import { assertNoMove, assertNoWrite, patientProbes } from '../cluster/beside-steps.ts';
+import { assignable, Site } from '../servers/cluster/beside-site.ts';
+import { assertNoMove, assertNoWrite, patientProbes } from '../servers/cluster/beside-steps.ts';
 import { steps } from '../hooks.ts';
 
 const SELECTOR: string = 'example.com/pool in (a, b), egress=true,worker=,zone';

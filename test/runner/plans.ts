@@ -73,7 +73,7 @@ const withoutServers: readonly string[] = [
 /** Both jobs from end to end, and our clients, on real servers. */
 const endToEnd: readonly string[] = [
   'servers/clouds/clouds.test.ts',
-  'cluster/placement.test.ts',
+  'servers/cluster/placement.test.ts',
   'servers/adapters/{kubernetes,nats}.test.ts',
 ];
 
@@ -93,8 +93,8 @@ const longSearches: readonly string[] = [
 
 /** Each further feature on real servers. */
 const features: readonly string[] = [
-  'cluster/{beside-assist,beside-pools,bgp-ready,cloud,direct,drain,first-write}.test.ts',
-  'cluster/{claims,claims-restore,nats,probes,replicas,shadow}.test.ts',
+  'servers/cluster/{beside-assist,beside-pools,bgp-ready,cloud,direct,drain,first-write}.test.ts',
+  'servers/cluster/{claims,claims-restore,nats,probes,replicas,shadow}.test.ts',
   'servers/clouds/moves.test.ts',
   'servers/cli/{pools-webhook,sluice,support-bundle-process,tail-follow}.test.ts',
 ];
@@ -140,7 +140,8 @@ const more: Plan = {
   titles: {
     'test/chart/pools-webhook.test.ts': /refuses it|installs it|with the|fails closed|changes to/,
     // The rest of this file restores 1,500 claims, for which kubectl alone needs five minutes.
-    'test/cluster/claims-restore.test.ts': /gives a namespace|in a new cluster|Flux|all keys/,
+    'test/servers/cluster/claims-restore.test.ts':
+      /gives a namespace|in a new cluster|Flux|all keys/,
     'test/contract/pools.test.ts': /webhook is down|publisher are down|until that returns/,
     // The settings of the benchmarks fill both processors for minutes.
     'test/servers/dev/make-settings.test.ts': /^(?!.*takes effect: make bench)/,
@@ -172,7 +173,7 @@ export const plans: Readonly<Record<string, Plan>> = {
     titles: {
       'test/simulator/sample.test.ts': /in assist|in pools|with claims|outside a cloud/,
       'test/servers/clouds/clouds.test.ts': /aws.*becomes Available/,
-      'test/cluster/placement.test.ts': /is assigned|loses its label|one address per node/,
+      'test/servers/cluster/placement.test.ts': /is assigned|loses its label|one address per node/,
     },
     tools: [...serverTools, 'kubectl'],
     maySkip: false,
@@ -180,7 +181,10 @@ export const plans: Readonly<Record<string, Plan>> = {
   },
   contract: {
     hasChecks: false,
-    patterns: ['cluster/{beside-assist,beside-pools,direct,takeover}.test.ts', 'contract/**'],
+    patterns: [
+      'servers/cluster/{beside-assist,beside-pools,direct,takeover}.test.ts',
+      'contract/**',
+    ],
     tools: [...serverTools, 'kubectl'],
     maySkip: false,
     seedShare: 1,
