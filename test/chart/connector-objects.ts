@@ -2,7 +2,7 @@
 import { CLUSTER_UDN } from '../../core/annotations.ts';
 import { FRR_NAMESPACE } from '../../core/kinds.ts';
 import type { ApiObject } from '../../dev/controlplane/api.ts';
-import { advertisementsSpec, theirs } from '../services/bgp-objects/networks.ts';
+import { advertisementsSpec, theirs } from '../services/bgp/networks.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

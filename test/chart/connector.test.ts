@@ -7,7 +7,7 @@ import { type ApiObject, pathOf } from '../../dev/controlplane/api.ts';
 import { auditedIn } from '../../dev/controlplane/audit.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { steps } from '../hooks.ts';
-import { theirs } from '../services/bgp-objects/networks.ts';
+import { theirs } from '../services/bgp/networks.ts';
 import { advertisements, config, connectorFrr, network, routing } from './connector-objects.ts';
 import { clusterManager, createAll, infrastructure, installAsAdvised } from './platforms.ts';
 import { uninstall } from './runbook.ts';

@@ -22,7 +22,7 @@ import { tokenOf } from '../../dev/controlplane/rights.ts';
 import { frrConfigurations } from '../../dev/emulators/frrk8s/objects.ts';
 import { GENERATED } from '../../dev/emulators/ovnk/objects.ts';
 import { fixture } from '../fixture.ts';
-import { layer3, theirs } from '../services/bgp-objects/networks.ts';
+import { layer3, theirs } from '../services/bgp/networks.ts';
 import {
   advertisements,
   config,

@@ -8,7 +8,7 @@ import { View } from '../../cli/ui/view.ts';
 import type { BgpConfig } from '../../core/events/bgp.ts';
 import type { Fact } from '../../core/events/fact.ts';
 import { probe } from '../facts.ts';
-import { putNetwork, reference } from '../services/bgp-objects/networks.ts';
+import { putNetwork, reference } from '../services/bgp/networks.ts';
 import { BgpBench } from '../services/bgp/bench.ts';
 import {
   givenAws,

@@ -82,7 +82,7 @@ const longSearches: readonly string[] = [
   'services/bgp/laws/{claims,rollout,zones}.test.ts',
   'services/aws-sync/laws/{clouds-killed,failing-calls,kill}.test.ts',
   'services/aws-sync/{replacements,staged}.test.ts',
-  'services/bgp-objects/moves.test.ts',
+  'services/bgp/moves.test.ts',
   'services/assigner/{assigner,rest}.test.ts',
   'services/publisher/retries.test.ts',
   'services/watcher/{probes,probes-sweep,probes-table,watcher}.test.ts',

@@ -11,7 +11,7 @@ import { COMPUTE } from '../../../dev/emulators/gcp/conventions.ts';
 import { DEPLOYMENT, startSuccessor } from '../../real/bgp/clouds.ts';
 import { azure, gcp } from '../../servers/clouds/emulated.ts';
 import { addressOf, CloudSite, ROUTER } from '../../servers/clouds/site.ts';
-import { theirs } from '../../services/bgp-objects/networks.ts';
+import { theirs } from '../../services/bgp/networks.ts';
 import { MINUTE, upTo } from './any-cloud.ts';
 import { crdFilesOf } from './settings.ts';
 

@@ -12,8 +12,8 @@ import { localAsn, remoteAsn } from '../../../dev/labs/bgp/rig.ts';
 import type { Upstream } from '../../../dev/labs/bgp/upstream.ts';
 import { frrSpecOf } from '../../../services/bgp/desired/frr-spec.ts';
 import { cloudConfigurationOf } from '../../../services/watcher/objects/project-beta.ts';
-import { google } from '../../services/bgp-objects/cloud-givens.ts';
-import { advertisementsSpec, theirs } from '../../services/bgp-objects/networks.ts';
+import { google } from '../../services/bgp/cloud-givens.ts';
+import { advertisementsSpec, theirs } from '../../services/bgp/networks.ts';
 import { givenConfig } from '../../services/bgp/givens.ts';
 import { neighborsOf, type SluiceOnFrr } from './sluice-system.ts';
 

@@ -1,7 +1,7 @@
 /** A drain takes a router out of the path, and ends none of its sessions. */
 import assert from 'node:assert/strict';
 import { routerDrainOf } from '../../../services/bgp/router-drain.ts';
-import { putNetwork, reference } from '../bgp-objects/networks.ts';
+import { putNetwork, reference } from './networks.ts';
 import type { BgpBench } from './bench.ts';
 import { routesIn } from './ovnk.ts';
 import {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { HOSTNAME, ONLY_FAMILY, RESYNC } from '../../../core/annotations.ts';
 import type { StoredEvent } from '../../../core/events/event.ts';
 import { MissedLabels } from '../../../dev/emulators/ovnk/missed-labels.ts';
-import { CUDN, putNetwork, reference } from '../bgp-objects/networks.ts';
+import { CUDN, putNetwork, reference } from './networks.ts';
 import { BgpBench } from './bench.ts';
 import { givenConfig, givenRouting, zone, zones3 } from './givens.ts';
 import { routesIn } from './ovnk.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { CLOSED } from '../../../core/annotations.ts';
 import { probe } from '../../facts.ts';
-import { putNetwork, reference } from '../bgp-objects/networks.ts';
+import { putNetwork, reference } from './networks.ts';
 import { givenAws } from './givens.ts';
 import {
   APPLIED,

@@ -6,7 +6,7 @@ import { ADVERTISED } from '../../../core/annotations.ts';
 import { isClosed } from '../../../core/routing/node-choice.ts';
 import { hostsInTurn } from '../../../core/routing/turn-labels.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
-import { advertisementsSpec, putNetwork, reference } from '../bgp-objects/networks.ts';
+import { advertisementsSpec, putNetwork, reference } from './networks.ts';
 import type { BgpBench } from './bench.ts';
 import { zone } from './givens.ts';
 import {

@@ -2,8 +2,8 @@
 import { type Labels, MANAGED_BY, NETWORK_REF } from '../../../core/annotations.ts';
 import type { BgpRouting, ManagedObject } from '../../../core/events/bgp.ts';
 import { canonicalJson } from '../../../core/json.ts';
-import type { BgpBench } from '../bgp/bench.ts';
-import { givenRouting } from '../bgp/givens.ts';
+import type { BgpBench } from './bench.ts';
+import { givenRouting } from './givens.ts';
 
 export const CUDN = 'ClusterUserDefinedNetwork';
 export const theirs: Labels = { [MANAGED_BY]: 'bgp-cloud-connector' };

@@ -1,9 +1,9 @@
 /** A BGPRouting with `networkRef` advertises a network of others, and never writes it. */
 import assert from 'node:assert/strict';
 import { ADVERTISE, BGP_MANAGER, MANAGED_BY, NETWORK_REF } from '../../../core/annotations.ts';
-import { BgpBench } from '../bgp/bench.ts';
-import { givenConfig, givenRouting, NOW_MS, zones3 } from '../bgp/givens.ts';
-import { advertised } from '../bgp/ovnk.ts';
+import { BgpBench } from './bench.ts';
+import { givenConfig, givenRouting, NOW_MS, zones3 } from './givens.ts';
+import { advertised } from './ovnk.ts';
 import { advertisementsSpec, CUDN, layer3, putNetwork, reference, withBeta } from './networks.ts';
 
 const ID = 'v1beta1/blue';

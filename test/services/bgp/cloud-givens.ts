@@ -2,8 +2,8 @@
 import { apiOf } from '../../../core/events/apis.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
 import { azureKey, gcpKey } from '../../../core/events/clouds.ts';
-import type { BgpBench } from '../bgp/bench.ts';
-import { givenAws, givenConfig, neighbor } from '../bgp/givens.ts';
+import type { BgpBench } from './bench.ts';
+import { givenAws, givenConfig, neighbor } from './givens.ts';
 
 export const azure = azureKey({ subscription: 's', resourceGroup: 'g', routeServer: 'edge' });
 export const google = gcpKey({

@@ -1,9 +1,9 @@
 /** The FRRConfigurations for Azure, Google Cloud and multi-hop neighbors. */
 import assert from 'node:assert/strict';
-import { BgpBench } from '../bgp/bench.ts';
+import { BgpBench } from './bench.ts';
 import { azure, cloudAddresses, google, inCloud } from './cloud-givens.ts';
-import { givenConfig, givenRouting, neighbor } from '../bgp/givens.ts';
-import { advertised } from '../bgp/ovnk.ts';
+import { givenConfig, givenRouting, neighbor } from './givens.ts';
+import { advertised } from './ovnk.ts';
 
 const plain = (address: string): object => ({
   address,

@@ -9,8 +9,8 @@ import { canonicalJson } from '../../../core/json.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { nodesOf, selectorOf } from '../../../core/routing/node-choice.ts';
 import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
-import { BgpBench } from '../bgp/bench.ts';
-import { givenAws, givenRouting, neighbor } from '../bgp/givens.ts';
+import { BgpBench } from './bench.ts';
+import { givenAws, givenRouting, neighbor } from './givens.ts';
 import { azure, cloudAddresses, inCloud } from './cloud-givens.ts';
 import { theirs } from './networks.ts';
 

@@ -1,6 +1,6 @@
 /** In a cloud, bgp reads the cluster's facts before aws-sync has named the neighbors again. */
 import assert from 'node:assert/strict';
-import { BgpBench } from '../bgp/bench.ts';
+import { BgpBench } from './bench.ts';
 import { azure, cloudAddresses, cloudConfig, inCloud } from './cloud-givens.ts';
 import { putNetwork, reference } from './networks.ts';
 
