@@ -2,23 +2,23 @@
 import { contains, parseCidr } from '../core/address.ts';
 import { BGP_MANAGER, MANAGED_BY, SUCCESSOR } from '../core/annotations.ts';
 import { shapeOf } from '../core/routing/networks.ts';
-import { acceptanceOf } from './advertisements/acceptance.ts';
-import { copyingOf } from './advertisements/copying.ts';
-import { egressIPGapOf, prefixOf, uncopiedIn } from './advertisements/egress-ips.ts';
-import { FrrReports } from './advertisements/frr-reports.ts';
-import type { Fault, Result } from './advertisements/link.ts';
+import { acceptanceOf } from './bgp/advertisements/acceptance.ts';
+import { copyingOf } from './bgp/advertisements/copying.ts';
+import { egressIPGapOf, prefixOf, uncopiedIn } from './bgp/advertisements/egress-ips.ts';
+import { FrrReports } from './bgp/advertisements/frr-reports.ts';
+import type { Fault, Result } from './bgp/advertisements/link.ts';
 import {
   type Advertisements,
   advertisementsIn,
   labelsOf,
   nameOf,
   type NodeCopy,
-} from './advertisements/objects.ts';
-import { isVrfOf, routeName } from './advertisements/vrf.ts';
+} from './bgp/advertisements/objects.ts';
+import { isVrfOf, routeName } from './bgp/advertisements/vrf.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { HostWarning } from './why/host-settings.ts';
 
-export { describeDownSessions } from './advertisements/frr-reports.ts';
+export { describeDownSessions } from './bgp/advertisements/frr-reports.ts';
 
 const failures = {
   accepted: 'is not accepted',

@@ -26,7 +26,7 @@ import { type RouterDrain, routerDrainOf } from '../services/bgp/router-drain.ts
 import { ObservedRoutes } from '../services/bgp/routes.ts';
 import type { State } from '../services/bgp/state.ts';
 import type { Snapshot } from './snapshot.ts';
-import { configuredGroups, observedStatusOf } from './why/operators.ts';
+import { configuredGroups, observedStatusOf } from './bgp/operators.ts';
 
 export interface ResourceStatus {
   /** Absent = v1alpha1. */

@@ -26,13 +26,13 @@ import {
 } from '../services/publisher/report/refusals.ts';
 import type { Objection } from '../services/publisher/state/standing.ts';
 import { builtInProblems, MANAGER_REMEDY } from './why/built-in.ts';
-import { missingFeatures, routingFeatures } from './why/features.ts';
+import { missingFeatures, routingFeatures } from './bgp/features.ts';
 import { podsOf, stopsOf, stopsText } from './installation.ts';
 import type { Snapshot } from './snapshot.ts';
 
 export { builtInOf, evidencePaths } from '../services/publisher/report/objections.ts';
 export * from './why/evidence.ts';
-export { routingPaths } from './why/features.ts';
+export { routingPaths } from './bgp/features.ts';
 
 export { type Owner, ownerOf, sharedAddresses } from './shared-addresses.ts';
 

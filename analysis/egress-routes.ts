@@ -2,14 +2,14 @@
 import { canonicalAddress, familyOf } from '../core/address.ts';
 import type { SessionLookup } from '../core/routing/sessions.ts';
 import { list } from '../core/sentences.ts';
-import { sessionsIn } from './routed/sessions.ts';
+import { sessionsIn } from './bgp/routed/sessions.ts';
 import type { Snapshot } from './snapshot.ts';
 import {
   type EgressAdvertisements,
   egressAdvertisementsOf,
   type Neighbor,
   neighborsFor,
-} from './why/egress-advertisements.ts';
+} from './bgp/egress-advertisements.ts';
 import { selectedBy } from './why/selections.ts';
 
 /** The route that an assigned address should have. */

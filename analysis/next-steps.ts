@@ -1,8 +1,8 @@
 /** What an answer without a problem has checked, what it has not, and where to look next. */
 import { count } from '../core/sentences.ts';
 import { REFUSED_PODS } from './problems/refused-pods.ts';
-import { isOnCloud } from './routed/forwarding.ts';
-import { sessionsIn } from './routed/sessions.ts';
+import { isOnCloud } from './bgp/routed/forwarding.ts';
+import { sessionsIn } from './bgp/routed/sessions.ts';
 import type { Snapshot } from './snapshot.ts';
 
 export interface NextSteps {

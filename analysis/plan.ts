@@ -18,7 +18,7 @@ export {
   unjudgedRouters,
 } from './plan/hand-written.ts';
 export type { NamespacePlan } from './plan/namespaces.ts';
-export { asksForEgressIPs } from './why/egress-advertisements.ts';
+export { asksForEgressIPs } from './bgp/egress-advertisements.ts';
 
 // Changes can come as Kubernetes objects: these make facts of them as the watcher would.
 export { betaRoutingOf, cloudConfigurationOf } from '../services/watcher/objects/project-beta.ts';

@@ -9,15 +9,15 @@ import { chainProblems } from './problems/advertisements.ts';
 import { gatewayModeProblemsOf } from './problems/gateway-mode.ts';
 import { outgoingProblems } from './problems/outgoing.ts';
 import type { Problem, Severity } from './problems/problem.ts';
-import { type Forwarding, forwardingOf } from './routed/forwarding.ts';
-import { isIn, type Network } from './routed/networks.ts';
-import { type Offer, offersOf } from './routed/offers.ts';
-import { sessionsIn } from './routed/sessions.ts';
-import { type Transport, transportOf } from './routed/transport.ts';
-import { GATEWAY_REMEDY, interruptedRouters, LAYER2_LOSS } from './routed/turns.ts';
+import { type Forwarding, forwardingOf } from './bgp/routed/forwarding.ts';
+import { isIn, type Network } from './bgp/routed/networks.ts';
+import { type Offer, offersOf } from './bgp/routed/offers.ts';
+import { sessionsIn } from './bgp/routed/sessions.ts';
+import { type Transport, transportOf } from './bgp/routed/transport.ts';
+import { GATEWAY_REMEDY, interruptedRouters, LAYER2_LOSS } from './bgp/routed/turns.ts';
 import type { Snapshot } from './snapshot.ts';
 
-export { advertisedNetworkOf, advertisedNetworksWith } from './routed/networks.ts';
+export { advertisedNetworkOf, advertisedNetworksWith } from './bgp/routed/networks.ts';
 export type { Forwarding };
 
 export interface Route {

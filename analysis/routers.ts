@@ -23,8 +23,8 @@ import {
 } from '../services/watcher/objects/kinds.ts';
 import { egressIPOf, namespaceLabelsOf, nodeOf } from '../services/watcher/objects/project.ts';
 import { lastHandWrittenRouters } from './plan/hand-written.ts';
-import { advertisedNetworks } from './routed/networks.ts';
-import { transportOf } from './routed/transport.ts';
+import { advertisedNetworks } from './bgp/routed/networks.ts';
+import { transportOf } from './bgp/routed/transport.ts';
 import { Snapshot, supposed } from './snapshot.ts';
 
 /** Whether a network has no path left without these nodes. A drained router is none. */

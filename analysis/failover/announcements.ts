@@ -10,7 +10,7 @@ import type { KubeAnswer, KubeObject } from '../../core/ports.ts';
 import { list } from '../../core/sentences.ts';
 import { nodeOf } from '../../services/watcher/objects/project.ts';
 import { type Finding, ok, unknown, warning } from '../check.ts';
-import { missingFeatures } from '../why/features.ts';
+import { missingFeatures } from '../bgp/features.ts';
 
 export const ANNOUNCEMENTS: string = 'IPv6 failover';
 

@@ -4,7 +4,7 @@ import { type EgressRoute, egressRoutesOf, noRouterText, ROUTER_REMEDY } from '.
 import { NOT_ADVERTISED } from '../problems/egress-routes.ts';
 import type { Problem } from '../problems/problem.ts';
 import type { Snapshot } from '../snapshot.ts';
-import { egressAdvertisementsOf, neighborsFor } from '../why/egress-advertisements.ts';
+import { egressAdvertisementsOf, neighborsFor } from '../bgp/egress-advertisements.ts';
 
 /** It is only a warning for an address that has no route today. */
 export function lostRoutes(

@@ -14,12 +14,12 @@ import { canonicalJson, listOf, parseJson, property, same, textOf } from '../../
 import { labelSelectorOf, textsOf } from '../../core/kube-object.ts';
 import { hasHiddenText } from '../../core/routing/hidden.ts';
 import { liesIn } from '../../core/routing/networks.ts';
-import { advertisedNetworks, type Network } from '../routed/networks.ts';
-import { offersOf } from '../routed/offers.ts';
-import { transportOf } from '../routed/transport.ts';
+import { advertisedNetworks, type Network } from '../bgp/routed/networks.ts';
+import { offersOf } from '../bgp/routed/offers.ts';
+import { transportOf } from '../bgp/routed/transport.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { kinds } from '../../core/kinds.ts';
-import { selectorAt } from '../why/egress-advertisements.ts';
+import { selectorAt } from '../bgp/egress-advertisements.ts';
 
 export const handWrittenKinds = [
   'RouteAdvertisements',

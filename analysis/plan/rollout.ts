@@ -18,7 +18,7 @@ import { advanceRollout, type Rollout } from '../../services/bgp/rollout/rollout
 import { Scene } from '../../services/bgp/rollout/scene.ts';
 import { layer3NetworksOf } from '../../services/bgp/router-drain.ts';
 import type { State } from '../../services/bgp/state.ts';
-import { GATEWAY_REMEDY, interruptedRouters, LAYER2_LOSS } from '../routed/turns.ts';
+import { GATEWAY_REMEDY, interruptedRouters, LAYER2_LOSS } from '../bgp/routed/turns.ts';
 
 /** Sessions end, and begin again with other settings. */
 export interface Reset {

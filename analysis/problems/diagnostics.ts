@@ -4,7 +4,7 @@ import type { Overview } from '../../core/service.ts';
 import type { Trait } from '../../services/assigner/headroom/traits.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { expectsMarks } from '../why/built-in.ts';
-import { egressAdvertisementsOf } from '../why/egress-advertisements.ts';
+import { egressAdvertisementsOf } from '../bgp/egress-advertisements.ts';
 import { hasListedNodes, onSecondaryNetworks } from '../why/host-settings.ts';
 import { addressProblems } from './addresses.ts';
 import { chainProblems, hasChains } from './advertisements.ts';

@@ -2,8 +2,8 @@
 import { GATEWAY_CONFIG } from '../../core/annotations.ts';
 import { listOf, parseJson, property } from '../../core/json.ts';
 import { count } from '../../core/sentences.ts';
-import { advertisedNetworks, type Network } from '../routed/networks.ts';
-import { transportOf } from '../routed/transport.ts';
+import { advertisedNetworks, type Network } from '../bgp/routed/networks.ts';
+import { transportOf } from '../bgp/routed/transport.ts';
 import type { Snapshot } from '../snapshot.ts';
 import type { Kind, Problem } from './problem.ts';
 

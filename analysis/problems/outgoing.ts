@@ -15,7 +15,7 @@ import { cudnOf } from '../../services/bgp/network-owners.ts';
 import type { State } from '../../services/bgp/state.ts';
 import { networkSelectorsOf } from '../../services/bgp/taken-subnets.ts';
 import type { Snapshot } from '../snapshot.ts';
-import { configuredGroups } from '../why/operators.ts';
+import { configuredGroups } from '../bgp/operators.ts';
 import type { Kind, Problem } from './problem.ts';
 
 const MAX_NAMED = 5;

@@ -4,9 +4,9 @@ import type { ManagedObject } from '../../core/events/bgp.ts';
 import { parseJson } from '../../core/json.ts';
 import { count } from '../../core/sentences.ts';
 import { LabelIndex } from '../../services/watcher/selection/by-label.ts';
-import { transportOf } from '../routed/transport.ts';
+import { transportOf } from '../bgp/routed/transport.ts';
 import type { Snapshot } from '../snapshot.ts';
-import { selectorAt } from '../why/egress-advertisements.ts';
+import { selectorAt } from '../bgp/egress-advertisements.ts';
 import type { Kind, Problem } from './problem.ts';
 import { egressIPsIn, namespacesIn, selectedBy } from '../why/selections.ts';
 

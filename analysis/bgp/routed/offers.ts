@@ -1,10 +1,10 @@
 /** Which node offers which prefix to a neighbor. */
-import { parseJson } from '../../core/json.ts';
+import { parseJson } from '../../../core/json.ts';
 import { FrrReports } from '../advertisements/frr-reports.ts';
 import { advertisementsIn, nameOf } from '../advertisements/objects.ts';
 import { isVrfOf } from '../advertisements/vrf.ts';
-import type { Snapshot } from '../snapshot.ts';
-import { neighborsIn, takesFamilyOf } from '../why/egress-advertisements.ts';
+import type { Snapshot } from '../../snapshot.ts';
+import { neighborsIn, takesFamilyOf } from '../egress-advertisements.ts';
 import type { Network } from './networks.ts';
 import { sessionsIn } from './sessions.ts';
 import { transportOf } from './transport.ts';

@@ -9,9 +9,9 @@ import { vrfName } from '../../core/routing/sessions.ts';
 import { compile, type Selector } from '../../core/selector.ts';
 import type { State } from '../../services/bgp/state.ts';
 import { LabelIndex } from '../../services/watcher/selection/by-label.ts';
-import { isVrfOf } from '../advertisements/vrf.ts';
+import { isVrfOf } from './advertisements/vrf.ts';
 import type { Snapshot } from '../snapshot.ts';
-import { namespacesIn } from './selections.ts';
+import { namespacesIn } from '../why/selections.ts';
 
 /** A RouteAdvertisements with `EgressIP` among its advertisements. */
 export interface EgressAdvertisements {

@@ -1,8 +1,8 @@
 /** A router without sessions has no learned routes, so its pods depend on its default gateway. */
-import type { RoutingFacts } from '../../core/routing/facts.ts';
-import { hostOf } from '../../core/routing/node-choice.ts';
-import { reportedPaths } from '../../core/routing/paths.ts';
-import { hostsInTurn } from '../../core/routing/turn-labels.ts';
+import type { RoutingFacts } from '../../../core/routing/facts.ts';
+import { hostOf } from '../../../core/routing/node-choice.ts';
+import { reportedPaths } from '../../../core/routing/paths.ts';
+import { hostsInTurn } from '../../../core/routing/turn-labels.ts';
 
 export const LAYER2_LOSS: string = 'lose the clients that only BGP reaches';
 export const GATEWAY_REMEDY: string = 'give the routers a default gateway that reaches all clients';

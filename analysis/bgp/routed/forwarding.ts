@@ -1,6 +1,6 @@
 /** Whether a cloud lets nodes send and receive packets with the addresses of pods. */
-import { forwardingNodes } from '../problems/outgoing.ts';
-import type { Snapshot } from '../snapshot.ts';
+import { forwardingNodes } from '../../problems/outgoing.ts';
+import type { Snapshot } from '../../snapshot.ts';
 
 export interface Forwarding {
   readonly node: string;

@@ -1,8 +1,15 @@
 /** A node that keeps tenants away, as the control plane does, may lack BGP on purpose. */
-import { parseCidr } from '../../core/address.ts';
-import { NODE_SUBNETS } from '../../core/annotations.ts';
-import { isObject, type KubeObject, listOf, parseJson, property, textOf } from '../../core/json.ts';
-import { podNetworksOf } from '../../core/pod-networks.ts';
+import { parseCidr } from '../../../core/address.ts';
+import { NODE_SUBNETS } from '../../../core/annotations.ts';
+import {
+  isObject,
+  type KubeObject,
+  listOf,
+  parseJson,
+  property,
+  textOf,
+} from '../../../core/json.ts';
+import { podNetworksOf } from '../../../core/pod-networks.ts';
 import { isIn } from '../routed/networks.ts';
 
 /** Kubernetes sets its own taints for a cordon or a failure, and the pods stay. */

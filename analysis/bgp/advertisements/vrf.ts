@@ -1,6 +1,6 @@
 /** A route belongs to its VRF: two tenants may have the same subnet. */
-import { property, textOf } from '../../core/json.ts';
-import { vrfName } from '../../core/routing/sessions.ts';
+import { property, textOf } from '../../../core/json.ts';
+import { vrfName } from '../../../core/routing/sessions.ts';
 
 /** The longest name of an interface in Linux. */
 const MAX_VRF_NAME = 15;

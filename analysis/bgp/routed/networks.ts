@@ -1,11 +1,11 @@
 /** The pod networks that a RouteAdvertisements selects, also one that was written by hand. */
-import { type Cidr, contains, parseAddress, parseCidr } from '../../core/address.ts';
-import { type Labels, PRIMARY_UDN } from '../../core/annotations.ts';
-import type { ManagedObject } from '../../core/events/bgp.ts';
-import { listOf, parseJson, property } from '../../core/json.ts';
-import { shapeOf } from '../../core/routing/networks.ts';
-import type { Snapshot } from '../snapshot.ts';
-import { networkSelectionOf, selectorAt } from '../why/egress-advertisements.ts';
+import { type Cidr, contains, parseAddress, parseCidr } from '../../../core/address.ts';
+import { type Labels, PRIMARY_UDN } from '../../../core/annotations.ts';
+import type { ManagedObject } from '../../../core/events/bgp.ts';
+import { listOf, parseJson, property } from '../../../core/json.ts';
+import { shapeOf } from '../../../core/routing/networks.ts';
+import type { Snapshot } from '../../snapshot.ts';
+import { networkSelectionOf, selectorAt } from '../egress-advertisements.ts';
 
 export interface Network {
   /** The ClusterUserDefinedNetwork; undefined = the default network. */

@@ -1,10 +1,10 @@
 /** Whether OVN-Kubernetes accepts a RouteAdvertisements, and the mistake behind a refusal. */
-import { property, textOf } from '../../core/json.ts';
-import { conditionsOf, integerOf } from '../../core/kube-object.ts';
-import { cut } from '../../core/limits.ts';
-import type { KubeObject } from '../../core/ports.ts';
-import { readFrrSpec } from '../../core/routing/frr-spec.ts';
-import { list } from '../../core/sentences.ts';
+import { property, textOf } from '../../../core/json.ts';
+import { conditionsOf, integerOf } from '../../../core/kube-object.ts';
+import { cut } from '../../../core/limits.ts';
+import type { KubeObject } from '../../../core/ports.ts';
+import { readFrrSpec } from '../../../core/routing/frr-spec.ts';
+import { list } from '../../../core/sentences.ts';
 import { MAX_MESSAGE, type Result } from './link.ts';
 import { type Advertisements, isOfMetalLB, nameOf } from './objects.ts';
 

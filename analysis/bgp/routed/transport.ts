@@ -1,7 +1,7 @@
 /** How a pod network carries its packets between nodes. */
-import type { ManagedObject } from '../../core/events/bgp.ts';
-import { parseJson, property, textOf } from '../../core/json.ts';
-import type { Snapshot } from '../snapshot.ts';
+import type { ManagedObject } from '../../../core/events/bgp.ts';
+import { parseJson, property, textOf } from '../../../core/json.ts';
+import type { Snapshot } from '../../snapshot.ts';
 
 export interface Transport {
   /** `NoOverlay` or `EVPN`; absent = the usual tunnels. */

@@ -1,15 +1,15 @@
 /** What frr-k8s reports about the copies: whether it has loaded them, and their sessions. */
-import { HOSTNAME } from '../../core/annotations.ts';
-import { property, same, textOf } from '../../core/json.ts';
-import { conditionsOf } from '../../core/kube-object.ts';
-import { cut } from '../../core/limits.ts';
-import type { KubeObject } from '../../core/ports.ts';
-import { HIDDEN, shownText } from '../../core/routing/hidden.ts';
-import { type SessionLookup, vrfName } from '../../core/routing/sessions.ts';
-import { count, list } from '../../core/sentences.ts';
-import { sessionOf } from '../../services/watcher/objects/project-bgp.ts';
+import { HOSTNAME } from '../../../core/annotations.ts';
+import { property, same, textOf } from '../../../core/json.ts';
+import { conditionsOf } from '../../../core/kube-object.ts';
+import { cut } from '../../../core/limits.ts';
+import type { KubeObject } from '../../../core/ports.ts';
+import { HIDDEN, shownText } from '../../../core/routing/hidden.ts';
+import { type SessionLookup, vrfName } from '../../../core/routing/sessions.ts';
+import { count, list } from '../../../core/sentences.ts';
+import { sessionOf } from '../../../services/watcher/objects/project-bgp.ts';
 import { sessionsIn } from '../routed/sessions.ts';
-import type { Snapshot } from '../snapshot.ts';
+import type { Snapshot } from '../../snapshot.ts';
 import { idleSubnetsOf } from './idle-subnets.ts';
 import { type Fault, MAX_MESSAGE, type Result, unknownWithout } from './link.ts';
 import { labelsOf, nameOf, type NodeCopy } from './objects.ts';

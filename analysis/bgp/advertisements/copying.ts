@@ -1,8 +1,8 @@
 /** Whether each node has the copies that a RouteAdvertisements asks for. */
-import { property } from '../../core/json.ts';
-import { conditionsOf, namespaceNameOf } from '../../core/kube-object.ts';
-import type { KubeObject } from '../../core/ports.ts';
-import { count, list } from '../../core/sentences.ts';
+import { property } from '../../../core/json.ts';
+import { conditionsOf, namespaceNameOf } from '../../../core/kube-object.ts';
+import type { KubeObject } from '../../../core/ports.ts';
+import { count, list } from '../../../core/sentences.ts';
 import { METALLB_REMEDY } from './acceptance.ts';
 import { type Fault, type Result, unknownWithout } from './link.ts';
 import { type Advertisements, isOfMetalLB, matching, nameOf } from './objects.ts';

@@ -1,12 +1,12 @@
 /** Whether the copies have the egress IPs that a RouteAdvertisements asks for. */
-import { canonicalAddress, familyOf } from '../../core/address.ts';
-import { PRIMARY_UDN } from '../../core/annotations.ts';
-import { property, textOf } from '../../core/json.ts';
-import { assignedItems } from '../../core/kube-object.ts';
-import { list } from '../../core/sentences.ts';
-import { ROUTER_REMEDY } from '../egress-routes.ts';
-import type { Snapshot } from '../snapshot.ts';
-import { asksForEgressIPs } from '../why/egress-advertisements.ts';
+import { canonicalAddress, familyOf } from '../../../core/address.ts';
+import { PRIMARY_UDN } from '../../../core/annotations.ts';
+import { property, textOf } from '../../../core/json.ts';
+import { assignedItems } from '../../../core/kube-object.ts';
+import { list } from '../../../core/sentences.ts';
+import { ROUTER_REMEDY } from '../../egress-routes.ts';
+import type { Snapshot } from '../../snapshot.ts';
+import { asksForEgressIPs } from '../egress-advertisements.ts';
 import { type Result, unknownWithout } from './link.ts';
 import { type Advertisements, labelsOf, matching } from './objects.ts';
 

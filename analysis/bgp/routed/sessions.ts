@@ -1,7 +1,7 @@
 /** Gives the lookup of sessions what a log or a dump knows. */
-import { SessionLookup } from '../../core/routing/sessions.ts';
-import { frrPodOf, sessionOf } from '../../services/watcher/objects/project-bgp.ts';
-import type { Snapshot } from '../snapshot.ts';
+import { SessionLookup } from '../../../core/routing/sessions.ts';
+import { frrPodOf, sessionOf } from '../../../services/watcher/objects/project-bgp.ts';
+import type { Snapshot } from '../../snapshot.ts';
 
 export function sessionsIn(snapshot: Snapshot): SessionLookup {
   const { bgp: state } = snapshot;

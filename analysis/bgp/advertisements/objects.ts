@@ -1,13 +1,13 @@
 /** What a RouteAdvertisements selects, and its copies, as OVN-Kubernetes finds them. */
-import { type Labels, ROUTE_ADVERTISEMENTS } from '../../core/annotations.ts';
-import { listOf, property, textOf } from '../../core/json.ts';
-import { labelSelectorOf, namespaceNameOf, textsOf } from '../../core/kube-object.ts';
-import type { KubeObject } from '../../core/ports.ts';
-import { readFrrSpec } from '../../core/routing/frr-spec.ts';
-import { vrfName } from '../../core/routing/sessions.ts';
-import { GENERATED } from '../../core/routing/managed-object.ts';
-import { compile } from '../../core/selector.ts';
-import type { Snapshot } from '../snapshot.ts';
+import { type Labels, ROUTE_ADVERTISEMENTS } from '../../../core/annotations.ts';
+import { listOf, property, textOf } from '../../../core/json.ts';
+import { labelSelectorOf, namespaceNameOf, textsOf } from '../../../core/kube-object.ts';
+import type { KubeObject } from '../../../core/ports.ts';
+import { readFrrSpec } from '../../../core/routing/frr-spec.ts';
+import { vrfName } from '../../../core/routing/sessions.ts';
+import { GENERATED } from '../../../core/routing/managed-object.ts';
+import { compile } from '../../../core/selector.ts';
+import type { Snapshot } from '../../snapshot.ts';
 
 export interface Neighbor {
   /** An address, or the interface of an unnumbered session. */
