@@ -25,13 +25,13 @@ import {
   takeOverRefusals,
 } from '../services/publisher/report/refusals.ts';
 import type { Objection } from '../services/publisher/state/standing.ts';
-import { builtInProblems, MANAGER_REMEDY } from './why/built-in.ts';
+import { builtInProblems, MANAGER_REMEDY } from './built-in/built-in.ts';
 import { missingFeatures, routingFeatures } from './bgp/features.ts';
 import { podsOf, stopsOf, stopsText } from './installation.ts';
 import type { Snapshot } from './snapshot.ts';
 
 export { builtInOf, evidencePaths } from '../services/publisher/report/objections.ts';
-export * from './why/evidence.ts';
+export * from './built-in/evidence.ts';
 export { routingPaths } from './bgp/features.ts';
 
 export { type Owner, ownerOf, sharedAddresses } from './shared-addresses.ts';

@@ -19,8 +19,8 @@ import type { Snapshot } from './snapshot.ts';
 import { describeState, explainState, stateOf } from './why/address-state.ts';
 
 export { type Chooser, chooserIn, type LabelReport, labelReports } from './why/assist.ts';
-export type { BuiltInProblem } from './why/built-in-problem.ts';
-export { builtInProblems, failoverIn } from './why/built-in.ts';
+export type { BuiltInProblem } from './built-in/built-in-problem.ts';
+export { builtInProblems, failoverIn } from './built-in/built-in.ts';
 
 /** `other keeps changing the status`, or '' when that was long ago. */
 function conflictOf(snapshot: Snapshot, name: string, nowMs: number): string {

@@ -3,7 +3,7 @@ import type { Need } from '../../core/knowledge.ts';
 import type { Overview } from '../../core/service.ts';
 import type { Trait } from '../../services/assigner/headroom/traits.ts';
 import type { Snapshot } from '../snapshot.ts';
-import { expectsMarks } from '../why/built-in.ts';
+import { expectsMarks } from '../built-in/built-in.ts';
 import { egressAdvertisementsOf } from '../bgp/egress-advertisements.ts';
 import { hasListedNodes, onSecondaryNetworks } from '../why/host-settings.ts';
 import { addressProblems } from './addresses.ts';

@@ -1,7 +1,7 @@
 /** EgressIPs whose selectors are doubtful, or that hinder the cluster manager of OVN-Kubernetes. */
 import { count } from '../../core/sentences.ts';
 import type { Snapshot } from '../snapshot.ts';
-import { builtInProblems } from '../why/built-in.ts';
+import { builtInProblems } from '../built-in/built-in.ts';
 import { hasNamespaces, selectionReportOf } from '../why/selections.ts';
 import type { Kind, Problem } from './problem.ts';
 

@@ -1,7 +1,7 @@
 /** Claims during a pause and without the cluster manager, and what people are told. */
 import assert from 'node:assert/strict';
 import { Snapshot } from '../../analysis/snapshot.ts';
-import { builtInProblems } from '../../analysis/why/built-in.ts';
+import { builtInProblems } from '../../analysis/built-in/built-in.ts';
 import { claimViews } from '../../analysis/why/claims.ts';
 import { status } from '../../cli/status/status.ts';
 import { EGRESSIP_MARK } from '../../core/annotations.ts';
