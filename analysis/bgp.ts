@@ -19,12 +19,12 @@ import { nodesOf } from '../core/routing/node-choice.ts';
 import { ownFrrConfigurations } from '../core/routing/ownership.ts';
 import { readyNodes } from '../core/routing/paths.ts';
 import { sessionsOf, type SessionState } from '../services/bgp/conditions/sessions.ts';
-import { sharedName } from '../services/bgp/desired/object.ts';
-import { type Group, groupsOf, missingLabels, namesOf } from '../services/bgp/desired/zones.ts';
-import { cudnOf } from '../services/bgp/network-owners.ts';
-import { type RouterDrain, routerDrainOf } from '../services/bgp/router-drain.ts';
-import { ObservedRoutes } from '../services/bgp/routes.ts';
-import type { State } from '../services/bgp/state.ts';
+import { sharedName } from '../services/bgp/state/object.ts';
+import { type Group, groupsOf, missingLabels, namesOf } from '../services/bgp/groups/zones.ts';
+import { cudnOf } from '../services/bgp/networks/network-owners.ts';
+import { type RouterDrain, routerDrainOf } from '../services/bgp/routers/router-drain.ts';
+import { ObservedRoutes } from '../services/bgp/networks/routes.ts';
+import type { State } from '../services/bgp/state/state.ts';
 import type { Snapshot } from './snapshot.ts';
 import { configuredGroups, observedStatusOf } from './bgp/operators.ts';
 

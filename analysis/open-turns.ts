@@ -16,7 +16,7 @@ import {
 import { turnsOn } from '../core/routing/turn-labels.ts';
 import { compile } from '../core/selector.ts';
 import { areIncompatible } from '../core/routing/frr-merge.ts';
-import { TEMPORARY_PREFIX } from '../services/bgp/desired/zones.ts';
+import { TEMPORARY_PREFIX } from '../services/bgp/groups/zones.ts';
 
 type Nodes = Pick<RoutingFacts, 'nodes'>;
 

@@ -15,7 +15,7 @@ import {
 } from '../core/routing/ownership.ts';
 import { covers, hasSession, type Path, pathsOf, readyNodes } from '../core/routing/paths.ts';
 import type { Target } from '../services/assigner/headroom/targets.ts';
-import { type RouterDrain, routerDrainOf } from '../services/bgp/router-drain.ts';
+import { type RouterDrain, routerDrainOf } from '../services/bgp/routers/router-drain.ts';
 import {
   type ObservedObject,
   routingKindsWith,

@@ -10,7 +10,7 @@ import { apply } from '../services/assigner/apply.ts';
 import { decide } from '../services/assigner/decide.ts';
 import { type Settings, State } from '../services/assigner/state/state.ts';
 import { apply as applyToBgp } from '../services/bgp/apply.ts';
-import { State as BgpState } from '../services/bgp/state.ts';
+import { State as BgpState } from '../services/bgp/state/state.ts';
 
 export type { Settings };
 export { supposed } from '../services/assigner/headroom/settle.ts';

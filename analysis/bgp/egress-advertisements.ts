@@ -7,7 +7,7 @@ import { labelSelectorOf } from '../../core/kube-object.ts';
 import { type FrrNeighbor, parseFrrSpec } from '../../core/routing/frr-spec.ts';
 import { vrfName } from '../../core/routing/sessions.ts';
 import { compile, type Selector } from '../../core/selector.ts';
-import type { State } from '../../services/bgp/state.ts';
+import type { State } from '../../services/bgp/state/state.ts';
 import { LabelIndex } from '../../services/watcher/selection/by-label.ts';
 import { isVrfOf } from './advertisements/vrf.ts';
 import type { Snapshot } from '../snapshot.ts';

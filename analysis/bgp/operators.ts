@@ -6,10 +6,10 @@ import { parseFrrSpec } from '../../core/routing/frr-spec.ts';
 import { nodesOf, selectorOf } from '../../core/routing/node-choice.ts';
 import { ownFrrConfigurations } from '../../core/routing/ownership.ts';
 import { pathsOf } from '../../core/routing/paths.ts';
-import type { Group } from '../../services/bgp/desired/zones.ts';
-import { cudnOf } from '../../services/bgp/network-owners.ts';
-import { ObservedRoutes } from '../../services/bgp/routes.ts';
-import type { State } from '../../services/bgp/state.ts';
+import type { Group } from '../../services/bgp/groups/zones.ts';
+import { cudnOf } from '../../services/bgp/networks/network-owners.ts';
+import { ObservedRoutes } from '../../services/bgp/networks/routes.ts';
+import type { State } from '../../services/bgp/state/state.ts';
 import { outageOf } from '../advertisements.ts';
 import type { Snapshot } from '../snapshot.ts';
 

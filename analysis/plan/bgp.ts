@@ -12,12 +12,12 @@ import {
   type SessionState,
   type ZoneSessions,
 } from '../../services/bgp/conditions/sessions.ts';
-import { configSpecProblem } from '../../services/bgp/conditions/spec.ts';
+import { configSpecProblem } from '../../services/bgp/state/spec.ts';
 import { notReadyReason } from '../../services/bgp/decide.ts';
-import { groupsOf } from '../../services/bgp/desired/zones.ts';
+import { groupsOf } from '../../services/bgp/groups/zones.ts';
 import { mainProblemOf } from '../../services/bgp/emit/kube-events.ts';
 import { bgp } from '../../services/bgp/service.ts';
-import type { State } from '../../services/bgp/state.ts';
+import type { State } from '../../services/bgp/state/state.ts';
 import { differs, isDefault } from '../../services/publisher/targets/bgp-object/differences.ts';
 import { Snapshot, supposed } from '../snapshot.ts';
 import { type Reset, rolloutCostOf, rolloutIn, type SettledBgp, skipToEnd } from './rollout.ts';

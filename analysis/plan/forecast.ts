@@ -4,7 +4,7 @@ import type { StoredEvent } from '../../core/events/event.ts';
 import type { Fact } from '../../core/events/fact.ts';
 import { finish, settle } from '../../services/assigner/headroom/settle.ts';
 import type { State } from '../../services/assigner/state/state.ts';
-import type { State as BgpState } from '../../services/bgp/state.ts';
+import type { State as BgpState } from '../../services/bgp/state/state.ts';
 import { egressRoutesOf } from '../egress-routes.ts';
 import type { SettledBgp } from './rollout.ts';
 import { leftWithoutAddress } from '../last-address.ts';

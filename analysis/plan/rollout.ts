@@ -10,14 +10,14 @@ import { ownCopies } from '../../core/routing/ownership.ts';
 import { hasSession, type Path, pathsOf } from '../../core/routing/paths.ts';
 import { isTurnLabel } from '../../core/routing/turn-labels.ts';
 import { list } from '../../core/sentences.ts';
-import { PendingTimes } from '../../services/bgp/conditions/condition.ts';
-import { configSpecProblem } from '../../services/bgp/conditions/spec.ts';
-import { keptOf } from '../../services/bgp/desired/kept-zones.ts';
-import { groupsOf } from '../../services/bgp/desired/zones.ts';
+import { PendingTimes } from '../../services/bgp/state/condition.ts';
+import { configSpecProblem } from '../../services/bgp/state/spec.ts';
+import { keptOf } from '../../services/bgp/groups/kept-zones.ts';
+import { groupsOf } from '../../services/bgp/groups/zones.ts';
 import { advanceRollout, type Rollout } from '../../services/bgp/rollout/rollout.ts';
 import { Scene } from '../../services/bgp/rollout/scene.ts';
-import { layer3NetworksOf } from '../../services/bgp/router-drain.ts';
-import type { State } from '../../services/bgp/state.ts';
+import { layer3NetworksOf } from '../../services/bgp/routers/router-drain.ts';
+import type { State } from '../../services/bgp/state/state.ts';
 import { GATEWAY_REMEDY, interruptedRouters, LAYER2_LOSS } from '../bgp/routed/turns.ts';
 
 /** Sessions end, and begin again with other settings. */

@@ -13,7 +13,7 @@ import {
   routingViews,
   wrongRouters,
 } from '../bgp.ts';
-import type { State } from '../../services/bgp/state.ts';
+import type { State } from '../../services/bgp/state/state.ts';
 import type { Snapshot } from '../snapshot.ts';
 import type { Kind, Problem } from './problem.ts';
 

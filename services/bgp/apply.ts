@@ -9,8 +9,8 @@ import { selectionTopics, type TopicKind } from '../../core/kinds.ts';
 import { nodeSubnets, primaryIfaddr } from '../../core/node-annotations.ts';
 import { applyRoutingFact, setMember } from '../../core/routing/apply.ts';
 import { keyOf } from '../../core/routing/facts.ts';
-import type { State } from './state.ts';
-import { nodeNetworksOf } from './taken-subnets.ts';
+import type { State } from './state/state.ts';
+import { nodeNetworksOf } from './networks/taken-subnets.ts';
 
 export const ignores: readonly TopicKind[] = ['egressip', ...selectionTopics];
 

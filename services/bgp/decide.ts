@@ -5,18 +5,18 @@ import type { NewEvent } from '../../core/events/event.ts';
 import { byName } from '../../core/names.ts';
 import { list } from '../../core/sentences.ts';
 import { type Output, unfinished } from '../../core/service.ts';
-import type { Conclusion } from './conditions/condition.ts';
+import type { Conclusion } from './state/condition.ts';
 import { configConclusion, wrongNameConclusion } from './conditions/config.ts';
 import { followerConclusion } from './conditions/follower.ts';
 import { referenceConclusion } from './conditions/reference.ts';
 import { deletionConclusion, routingConclusion } from './conditions/routing.ts';
-import { orphans } from './desired/cudn.ts';
-import { withDrains } from './desired/drained-routers.ts';
-import { withFamilyLabel } from './desired/families.ts';
-import type { DesiredObject } from './desired/object.ts';
-import { withPass } from './desired/passes.ts';
-import { desiredReferences } from './desired/references.ts';
-import { desiredRouteAdvertisements } from './desired/route-advertisements.ts';
+import { orphans } from './networks/cudn.ts';
+import { withDrains } from './routers/drained-routers.ts';
+import { withFamilyLabel } from './networks/families.ts';
+import type { DesiredObject } from './state/object.ts';
+import { withPass } from './networks/passes.ts';
+import { desiredReferences } from './networks/reference-advertisements.ts';
+import { desiredRouteAdvertisements } from './networks/route-advertisements.ts';
 import {
   configDecisionEvents,
   forgetResources,
@@ -24,9 +24,9 @@ import {
   objectsWithoutConfig,
   routingDecisionEvents,
 } from './emit/decisions.ts';
-import { needed } from './kinds.ts';
+import { needed } from './state/kinds.ts';
 import { noteDesired, takeSnapshot } from './snapshot.ts';
-import type { ConfigDecided, RoutingDecided, Snapshot, State } from './state.ts';
+import type { ConfigDecided, RoutingDecided, Snapshot, State } from './state/state.ts';
 
 /** CUDNBgpRoutings per slice: it takes a few milliseconds. */
 const SLICE = 50;

@@ -4,8 +4,8 @@ import { readyNodes } from '../../core/routing/paths.ts';
 import type { Metric } from '../../core/service.ts';
 import { wasExcused } from './conditions/down-zones.ts';
 import { sessionsOf } from './conditions/sessions.ts';
-import { groupsOf } from './desired/zones.ts';
-import type { State } from './state.ts';
+import { groupsOf } from './groups/zones.ts';
+import type { State } from './state/state.ts';
 
 const phases: readonly Phase[] = ['Pending', 'Configuring', 'Ready', 'Degraded'];
 

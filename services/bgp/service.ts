@@ -3,7 +3,7 @@ import type { Service } from '../../core/service.ts';
 import { apply, ignores } from './apply.ts';
 import { decide, notReadyReason } from './decide.ts';
 import { bgpMetrics } from './metrics.ts';
-import { State } from './state.ts';
+import { State } from './state/state.ts';
 
 export function bgp(): Service<State, never, never> {
   return {

@@ -6,14 +6,14 @@ import { byName } from '../../core/names.ts';
 import { keyOf } from '../../core/routing/facts.ts';
 import { ownershipOf } from '../../core/routing/ownership.ts';
 import { pathsOf } from '../../core/routing/paths.ts';
-import { routingSpecProblem } from './conditions/spec.ts';
-import type { DesiredObject } from './desired/object.ts';
-import { bySeniority, cudnOf, hasNetwork, networkOwnersOf } from './network-owners.ts';
-import { Subnets } from './overlap.ts';
-import { referencesOf } from './references.ts';
-import { ObservedRoutes } from './routes.ts';
-import type { Limits, Snapshot, State } from './state.ts';
-import { limitsOf, specProblemOf } from './subnets.ts';
+import { routingSpecProblem } from './state/spec.ts';
+import type { DesiredObject } from './state/object.ts';
+import { bySeniority, cudnOf, hasNetwork, networkOwnersOf } from './networks/network-owners.ts';
+import { Subnets } from './state/overlap.ts';
+import { referencesOf } from './networks/references.ts';
+import { ObservedRoutes } from './networks/routes.ts';
+import type { Limits, Snapshot, State } from './state/state.ts';
+import { limitsOf, specProblemOf } from './networks/subnets.ts';
 
 const object = 'ClusterUserDefinedNetwork';
 

@@ -2,8 +2,8 @@
 import { MAX_POLL_MS } from '../../../core/rollout.ts';
 import { type Path, readyNodes } from '../../../core/routing/paths.ts';
 import { hostsInTurn } from '../../../core/routing/turn-labels.ts';
-import type { Arrivals, State } from '../state.ts';
-import type { PendingTimes } from './condition.ts';
+import type { Arrivals, State } from '../state/state.ts';
+import type { PendingTimes } from '../state/condition.ts';
 import type { ZoneSessions } from './sessions.ts';
 
 /** This is enough for a boot. After it, it is enough for a peer on Azure and a late report. */

@@ -3,13 +3,13 @@ import { worstPhase } from '../../../core/conditions.ts';
 import { configKindOf } from '../../../core/events/apis.ts';
 import type { BgpConfig, Phase } from '../../../core/events/bgp.ts';
 import { readyNodes } from '../../../core/routing/paths.ts';
-import { idleZoneWarnings } from '../desired/families.ts';
-import { deleteFrrConfigurations, planFrrConfigurations } from '../desired/frr-configurations.ts';
-import { keptOf, stillKept } from '../desired/kept-zones.ts';
-import { networkCondition, planNetwork } from '../desired/network-operator.ts';
-import type { DesiredObject } from '../desired/object.ts';
-import { groupsOf, missingLabels } from '../desired/zones.ts';
-import type { Arrivals, Snapshot, State } from '../state.ts';
+import { idleZoneWarnings } from '../networks/families.ts';
+import { deleteFrrConfigurations, planFrrConfigurations } from '../routers/frr-configurations.ts';
+import { keptOf, stillKept } from '../groups/kept-zones.ts';
+import { networkCondition, planNetwork } from '../routers/network-operator.ts';
+import type { DesiredObject } from '../state/object.ts';
+import { groupsOf, missingLabels } from '../groups/zones.ts';
+import type { Arrivals, Snapshot, State } from '../state/state.ts';
 import { arrivalsOf } from './arrivals.ts';
 import {
   awsDecisionOn,
@@ -23,9 +23,9 @@ import {
   type PreviousDecision,
   unknown,
   waiting,
-} from './condition.ts';
+} from '../state/condition.ts';
 import { downZones } from './down-zones.ts';
-import { prefixLimit, unwantedRoutes } from './routes.ts';
+import { prefixLimit, unwantedRoutes } from '../networks/route-conditions.ts';
 import { type Blocked, blockedBy } from './routing.ts';
 import {
   establishedIn,
@@ -35,7 +35,7 @@ import {
   sessionsCondition,
   sessionsOf,
 } from './sessions.ts';
-import { configSpecProblem } from './spec.ts';
+import { configSpecProblem } from '../state/spec.ts';
 
 /** If the first session takes longer than this, the phase is Degraded. */
 const FIRST_SESSION_MS = 300_000;

@@ -4,9 +4,9 @@ import { idOf } from '../../../core/events/apis.ts';
 import { hostOf } from '../../../core/routing/node-choice.ts';
 import { pathsTo } from '../../../core/routing/paths.ts';
 import { hostsInTurn } from '../../../core/routing/turn-labels.ts';
-import type { Arrivals, Snapshot, State } from '../state.ts';
+import type { Arrivals, Snapshot, State } from '../state/state.ts';
 import { isArriving, MAX_ARRIVAL_MS } from './arrivals.ts';
-import type { PendingTimes } from './condition.ts';
+import type { PendingTimes } from '../state/condition.ts';
 import { isDown, type ZoneSessions } from './sessions.ts';
 
 /** A zone without any session for this long is down. */

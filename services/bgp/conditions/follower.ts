@@ -1,8 +1,14 @@
 /** The state of the config that does not count, where both APIs have one (ADR 61). */
 import { configKindOf, differingField, isOurFinalizer } from '../../../core/events/apis.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
-import type { State } from '../state.ts';
-import { awsDecisionOn, type Conclusion, failed, PendingTimes, waiting } from './condition.ts';
+import type { State } from '../state/state.ts';
+import {
+  awsDecisionOn,
+  type Conclusion,
+  failed,
+  PendingTimes,
+  waiting,
+} from '../state/condition.ts';
 
 const TYPE = 'NetworkOperatorPatched';
 

@@ -6,9 +6,9 @@ import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { shapeOf } from '../../../core/routing/networks.ts';
 import { pathsTo, readyNodes } from '../../../core/routing/paths.ts';
 import { list } from '../../../core/sentences.ts';
-import type { Coverage, Snapshot, State } from '../state.ts';
+import type { Coverage, Snapshot, State } from '../state/state.ts';
 import { isArriving } from './arrivals.ts';
-import { type ConditionResult, failed, succeeded } from './condition.ts';
+import { type ConditionResult, failed, succeeded } from '../state/condition.ts';
 
 const MAX_NAMED = 5;
 

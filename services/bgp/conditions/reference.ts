@@ -3,10 +3,15 @@ import { must } from '../../../core/assert.ts';
 import { worstPhase } from '../../../core/conditions.ts';
 import type { BgpRouting } from '../../../core/events/bgp.ts';
 import { decidedOn, ownershipOf } from '../../../core/routing/ownership.ts';
-import { isAsDesired, notOursText, ownLabels, ownReferenceObjects } from '../desired/object.ts';
-import { referenceName, referenceOwner, referenceSpec, TYPE } from '../desired/references.ts';
-import { notServed } from '../kinds.ts';
-import type { Coverage, Reference, Snapshot, State } from '../state.ts';
+import { isAsDesired, notOursText, ownLabels, ownReferenceObjects } from '../state/object.ts';
+import {
+  referenceName,
+  referenceOwner,
+  referenceSpec,
+  TYPE,
+} from '../networks/reference-advertisements.ts';
+import { notServed } from '../state/kinds.ts';
+import type { Coverage, Reference, Snapshot, State } from '../state/state.ts';
 import {
   type Conclusion,
   type ConditionResult,
@@ -18,9 +23,9 @@ import {
   reportOf,
   succeeded,
   waiting,
-} from './condition.ts';
+} from '../state/condition.ts';
 import { besideBootingRouters, pathConditions } from './paths.ts';
-import { missingRoutes, withdrawal } from './routes.ts';
+import { missingRoutes, withdrawal } from '../networks/route-conditions.ts';
 import { waitingForConfig, withFamilies } from './routing.ts';
 
 const RESOLVED = 'NetworkResolved';

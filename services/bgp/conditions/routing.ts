@@ -13,7 +13,7 @@ import { endsSessions } from '../../../core/kube-object.ts';
 import { networkSubnetsOf } from '../../../core/routing/networks.ts';
 import { decidedOn, ownershipOf, ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import { count, list } from '../../../core/sentences.ts';
-import { TYPE as CUDN, cudnCondition, desiredCudn, withdrawCudn } from '../desired/cudn.ts';
+import { TYPE as CUDN, cudnCondition, desiredCudn, withdrawCudn } from '../networks/cudn.ts';
 import {
   type DesiredObject,
   drainedObjectNames,
@@ -21,16 +21,16 @@ import {
   routingOwner,
   sharedName,
   unmanaged,
-} from '../desired/object.ts';
+} from '../state/object.ts';
 import {
   TYPE as ADVERTISEMENTS,
   advertisementsCondition,
   isWithdrawn,
-} from '../desired/route-advertisements.ts';
-import { notServed } from '../kinds.ts';
-import { cudnOf } from '../network-owners.ts';
-import type { AwsDecided, Snapshot, State } from '../state.ts';
-import { overlapWarnings, specProblemOf } from '../subnets.ts';
+} from '../networks/route-advertisements.ts';
+import { notServed } from '../state/kinds.ts';
+import { cudnOf } from '../networks/network-owners.ts';
+import type { AwsDecided, Snapshot, State } from '../state/state.ts';
+import { overlapWarnings, specProblemOf } from '../networks/subnets.ts';
 import {
   type Conclusion,
   type ConditionResult,
@@ -41,9 +41,9 @@ import {
   type PreviousDecision,
   succeeded,
   waiting,
-} from './condition.ts';
+} from '../state/condition.ts';
 import { besideBootingRouters, pathConditions } from './paths.ts';
-import { isCovered, withdrawal } from './routes.ts';
+import { isCovered, withdrawal } from '../networks/route-conditions.ts';
 
 interface RoutingConclusion extends Conclusion {
   readonly desired: DesiredObject | undefined;

@@ -5,11 +5,17 @@ import { waysOut } from '../../../core/rollout.ts';
 import { nodesOf } from '../../../core/routing/node-choice.ts';
 import { DEFAULT_VRF, SessionLookup } from '../../../core/routing/sessions.ts';
 import { count, list } from '../../../core/sentences.ts';
-import { type KeptZone, keptOf } from '../desired/kept-zones.ts';
-import { runningByGroup } from '../desired/running.ts';
-import { type Group, missingLabels } from '../desired/zones.ts';
-import type { State } from '../state.ts';
-import { type ConditionResult, failed, inProgress, succeeded, unknown } from './condition.ts';
+import { type KeptZone, keptOf } from '../groups/kept-zones.ts';
+import { runningByGroup } from '../groups/running.ts';
+import { type Group, missingLabels } from '../groups/zones.ts';
+import type { State } from '../state/state.ts';
+import {
+  type ConditionResult,
+  failed,
+  inProgress,
+  succeeded,
+  unknown,
+} from '../state/condition.ts';
 
 const TYPE = 'SessionsEstablished';
 

@@ -5,12 +5,12 @@ import type { Cause, NewEvent } from '../../../core/events/event.ts';
 import { canonicalJson } from '../../../core/json.ts';
 import { keyOf } from '../../../core/routing/facts.ts';
 import { decidedOn } from '../../../core/routing/ownership.ts';
-import type { Conclusion } from '../conditions/condition.ts';
-import { deleteFrrConfigurations } from '../desired/frr-configurations.ts';
-import { releaseNetworkOperator } from '../desired/network-operator.ts';
-import type { DesiredObject } from '../desired/object.ts';
-import { hasNetwork } from '../network-owners.ts';
-import type { ConfigDecided, RoutingDecided, State } from '../state.ts';
+import type { Conclusion } from '../state/condition.ts';
+import { deleteFrrConfigurations } from '../routers/frr-configurations.ts';
+import { releaseNetworkOperator } from '../routers/network-operator.ts';
+import type { DesiredObject } from '../state/object.ts';
+import { hasNetwork } from '../networks/network-owners.ts';
+import type { ConfigDecided, RoutingDecided, State } from '../state/state.ts';
 import { kubeEventsOf, mainProblemOf } from './kube-events.ts';
 
 export function objectDecisionEvents(

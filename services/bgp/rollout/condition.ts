@@ -3,7 +3,7 @@ import { failureReasons } from '../../../core/events/bgp.ts';
 import { editOf, waysOut } from '../../../core/rollout.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { list } from '../../../core/sentences.ts';
-import { type ConditionResult, failed, inProgress } from '../conditions/condition.ts';
+import { type ConditionResult, failed, inProgress } from '../state/condition.ts';
 import { peersOf } from './draft.ts';
 import { conflictRemedy, conflictText, type ForeignConflict, isCertain } from './foreign.ts';
 import { passwordAdvice } from './passwords.ts';

@@ -13,8 +13,8 @@ import {
 } from '../../../core/routing/node-choice.ts';
 import { isTurnLabel, type Turn, turnLabels, turnsOn } from '../../../core/routing/turn-labels.ts';
 import { areIncompatible } from '../../../core/routing/frr-merge.ts';
-import { type DesiredContent, frrLabels } from '../desired/object.ts';
-import type { State } from '../state.ts';
+import { type DesiredContent, frrLabels } from '../state/object.ts';
+import type { State } from '../state/state.ts';
 
 export const haveSameMembers = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean =>
   a.size === b.size && a.isSubsetOf(b);

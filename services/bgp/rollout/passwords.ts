@@ -1,7 +1,7 @@
 /** A password must also be changed at the neighbors, by an administrator and node by node. */
 import { PASSWORD_SECRET } from '../../../core/annotations.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
-import { isTakenOver } from '../desired/zones.ts';
+import { isTakenOver } from '../groups/zones.ts';
 import type { Draft } from './draft.ts';
 import type { Scene } from './scene.ts';
 import type { Target } from './targets.ts';

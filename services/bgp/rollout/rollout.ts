@@ -1,6 +1,6 @@
 /** One cycle of a rollout. ADR 28 describes the mechanism; bgp and `sluice plan` both call this. */
-import { successorOf } from '../desired/running.ts';
-import { type Group, namesOf } from '../desired/zones.ts';
+import { successorOf } from '../groups/running.ts';
+import { type Group, namesOf } from '../groups/zones.ts';
 import { type Cover, coverOf } from './cover.ts';
 import type { Draft } from './draft.ts';
 import { reviewFallbacks } from './fallback.ts';

@@ -9,9 +9,9 @@ import { hostOf } from '../../../core/routing/node-choice.ts';
 import { decidedOn, forWholeZone, ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import { type Path, readyNodes, reportedPaths } from '../../../core/routing/paths.ts';
 import type { Turn } from '../../../core/routing/turn-labels.ts';
-import type { PendingTimes } from '../conditions/condition.ts';
-import type { KeptZone } from '../desired/kept-zones.ts';
-import type { State } from '../state.ts';
+import type { PendingTimes } from '../state/condition.ts';
+import type { KeptZone } from '../groups/kept-zones.ts';
+import type { State } from '../state/state.ts';
 import { Draft } from './draft.ts';
 import { ForeignObjects } from './foreign.ts';
 

@@ -10,7 +10,7 @@ import { eventually } from '../../../dev/controlplane/wait.ts';
 import { frrConfiguration, type FrrSpec } from '../../../dev/emulators/frrk8s/objects.ts';
 import { localAsn, remoteAsn } from '../../../dev/labs/bgp/rig.ts';
 import type { Upstream } from '../../../dev/labs/bgp/upstream.ts';
-import { frrSpecOf } from '../../../services/bgp/desired/frr-spec.ts';
+import { frrSpecOf } from '../../../services/bgp/groups/frr-spec.ts';
 import { cloudConfigurationOf } from '../../../services/watcher/objects/project-beta.ts';
 import { google } from '../../services/bgp/cloud-givens.ts';
 import { advertisementsSpec, theirs } from '../../services/bgp/networks.ts';

@@ -5,7 +5,7 @@ import type { BgpConfig, ManagedObject } from '../../../core/events/bgp.ts';
 import type { Node } from '../../../core/events/fact.ts';
 import { canonicalJson, same } from '../../../core/json.ts';
 import { turnLabels } from '../../../core/routing/turn-labels.ts';
-import { frrLabels } from '../../../services/bgp/desired/object.ts';
+import { frrLabels } from '../../../services/bgp/state/object.ts';
 import type { SyncBench } from './sync-bench.ts';
 
 const object = 'FRRConfiguration';

@@ -14,7 +14,7 @@ import type { ObjectDecided } from '../../../core/routing/facts.ts';
 import type { MissedLabels } from '../../../dev/emulators/ovnk/missed-labels.ts';
 import { routerAnnotations } from '../../../dev/emulators/ovnk/objects.ts';
 import { bgp } from '../../../services/bgp/service.ts';
-import type { State } from '../../../services/bgp/state.ts';
+import type { State } from '../../../services/bgp/state/state.ts';
 import { Driver } from '../driver.ts';
 import { BenchPublisher } from './bench-publisher.ts';
 import { givenConfig, givenNamespace, givenNode, NOW_MS, zones3 } from './givens.ts';

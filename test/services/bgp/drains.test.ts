@@ -1,6 +1,6 @@
 /** A drain takes a router out of the path, and ends none of its sessions. */
 import assert from 'node:assert/strict';
-import { routerDrainOf } from '../../../services/bgp/router-drain.ts';
+import { routerDrainOf } from '../../../services/bgp/routers/router-drain.ts';
 import { putNetwork, reference } from './networks.ts';
 import type { BgpBench } from './bench.ts';
 import { routesIn } from './ovnk.ts';

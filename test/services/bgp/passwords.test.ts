@@ -5,7 +5,7 @@ import { BGP_MANAGER, MANAGED_BY, PASSWORD_SECRET } from '../../../core/annotati
 import { differingField } from '../../../core/events/apis.ts';
 import { editOf } from '../../../core/rollout.ts';
 import { hostsInTurn } from '../../../core/routing/turn-labels.ts';
-import { configSpecProblem } from '../../../services/bgp/conditions/spec.ts';
+import { configSpecProblem } from '../../../services/bgp/state/spec.ts';
 import { areIncompatible } from '../../../core/routing/frr-merge.ts';
 import { cloudConfigurationOf } from '../../../services/watcher/objects/project-beta.ts';
 import { configOf } from '../../../services/watcher/objects/project-bgp.ts';

@@ -4,7 +4,7 @@ import { ACCEPT_PREFIXES, BFD_PROFILE, PASSWORD_SECRET } from '../../../core/ann
 import { managedOf } from '../../../core/routing/managed-object.ts';
 import { why } from '../../../cli/why/why.ts';
 import { configOf } from '../../../services/watcher/objects/project-bgp.ts';
-import { configSpecProblem } from '../../../services/bgp/conditions/spec.ts';
+import { configSpecProblem } from '../../../services/bgp/state/spec.ts';
 import { configObject, planned } from '../../cli/planned.ts';
 import { logOf, screenAt } from '../../cli/stage.ts';
 import { BgpBench } from './bench.ts';

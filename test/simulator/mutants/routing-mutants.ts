@@ -85,7 +85,11 @@ export const routingMutants: readonly Mutant[] = [
     world: 'rollouts',
     needs: 'router drained',
     patches: [
-      patch('services/bgp/router-drain.ts', 'staying.length > 0 && ', 'staying.length === 0 || '),
+      patch(
+        'services/bgp/routers/router-drain.ts',
+        'staying.length > 0 && ',
+        'staying.length === 0 || ',
+      ),
     ],
   },
   {
@@ -120,7 +124,7 @@ export const routingMutants: readonly Mutant[] = [
     world: 'routed',
     patches: [
       patch(
-        'services/bgp/desired/route-advertisements.ts',
+        'services/bgp/networks/route-advertisements.ts',
         'return exists ? absent(',
         'return exists && hasLiveRouting ? absent(',
       ),

@@ -1,14 +1,18 @@
 /** Compares what OVN-Kubernetes has generated with what it should have generated (rule B17). */
-import { familyOf, parseCidr } from '../../core/address.ts';
-import { ADVERTISED, HOSTNAME, type Labels } from '../../core/annotations.ts';
-import type { Copy } from '../../core/copies.ts';
-import type { ManagedObject } from '../../core/events/bgp.ts';
-import { parseFrrSpec } from '../../core/routing/frr-spec.ts';
-import { liesIn, shapeOf } from '../../core/routing/networks.ts';
-import { hostOf, nodesOf, selectorOf } from '../../core/routing/node-choice.ts';
-import { excludedHosts, isOrWasOurs, ownFrrConfigurations } from '../../core/routing/ownership.ts';
-import { drainedObjectNames } from './desired/object.ts';
-import type { Coverage, Router, Routes, State } from './state.ts';
+import { familyOf, parseCidr } from '../../../core/address.ts';
+import { ADVERTISED, HOSTNAME, type Labels } from '../../../core/annotations.ts';
+import type { Copy } from '../../../core/copies.ts';
+import type { ManagedObject } from '../../../core/events/bgp.ts';
+import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
+import { liesIn, shapeOf } from '../../../core/routing/networks.ts';
+import { hostOf, nodesOf, selectorOf } from '../../../core/routing/node-choice.ts';
+import {
+  excludedHosts,
+  isOrWasOurs,
+  ownFrrConfigurations,
+} from '../../../core/routing/ownership.ts';
+import { drainedObjectNames } from '../state/object.ts';
+import type { Coverage, Router, Routes, State } from '../state/state.ts';
 import { networkSelectorsOf } from './taken-subnets.ts';
 
 const object = 'RouteAdvertisements';

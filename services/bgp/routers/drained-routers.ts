@@ -24,8 +24,8 @@ import {
 } from '../../../core/routing/ownership.ts';
 import { isTurnLabel } from '../../../core/routing/turn-labels.ts';
 import { list } from '../../../core/sentences.ts';
-import { leavingRouters } from '../router-drain.ts';
-import type { State } from '../state.ts';
+import { leavingRouters } from './router-drain.ts';
+import type { State } from '../state/state.ts';
 import {
   absent,
   configOwner,
@@ -33,7 +33,7 @@ import {
   drainedObjectNames,
   frrLabels,
   present,
-} from './object.ts';
+} from '../state/object.ts';
 
 const object = 'FRRConfiguration';
 

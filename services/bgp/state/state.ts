@@ -1,7 +1,7 @@
 /** What bgp knows: the observed cluster, its own decisions, and when to decide again. */
-import type { Labels } from '../../core/annotations.ts';
-import { isResource, leadingConfig, resourceKinds } from '../../core/events/apis.ts';
-import type { AwsDecision, AwsFact, ObservedRouteServer } from '../../core/events/aws.ts';
+import type { Labels } from '../../../core/annotations.ts';
+import { isResource, leadingConfig, resourceKinds } from '../../../core/events/apis.ts';
+import type { AwsDecision, AwsFact, ObservedRouteServer } from '../../../core/events/aws.ts';
 import type {
   BgpConfig,
   BgpDecision,
@@ -10,11 +10,11 @@ import type {
   ManagedObject,
   ResolvedNetwork,
   UdnNamespace,
-} from '../../core/events/bgp.ts';
-import type { Cause } from '../../core/events/event.ts';
-import { FRR_NAMESPACE, kinds } from '../../core/kinds.ts';
-import { RoutingFacts } from '../../core/routing/facts.ts';
-import type { Path } from '../../core/routing/paths.ts';
+} from '../../../core/events/bgp.ts';
+import type { Cause } from '../../../core/events/event.ts';
+import { FRR_NAMESPACE, kinds } from '../../../core/kinds.ts';
+import { RoutingFacts } from '../../../core/routing/facts.ts';
+import type { Path } from '../../../core/routing/paths.ts';
 import type { Range } from './overlap.ts';
 
 type Decision<K extends BgpDecision['kind']> = Extract<BgpDecision, { kind: K }>;

@@ -12,16 +12,16 @@ import {
   type PendingTimes,
   succeeded,
   waiting,
-} from '../conditions/condition.ts';
-import { notServed } from '../kinds.ts';
+} from '../state/condition.ts';
+import { notServed } from '../state/kinds.ts';
 import { conflictCondition, rolloutCondition } from '../rollout/condition.ts';
 import type { Draft } from '../rollout/draft.ts';
 import { takeBack } from '../rollout/progress.ts';
 import { advanceRollout, type Rollout, titleOf } from '../rollout/rollout.ts';
 import { Scene } from '../rollout/scene.ts';
 import { isForeign, type Target } from '../rollout/targets.ts';
-import type { State } from '../state.ts';
-import type { KeptZone } from './kept-zones.ts';
+import type { State } from '../state/state.ts';
+import type { KeptZone } from '../groups/kept-zones.ts';
 import {
   absent,
   configOwner,
@@ -32,8 +32,8 @@ import {
   notOursText,
   present,
   unmanaged,
-} from './object.ts';
-import { type Group, type Named, sameNodes } from './zones.ts';
+} from '../state/object.ts';
+import { type Group, type Named, sameNodes } from '../groups/zones.ts';
 
 const TYPE = 'FRRConfigurationApplied';
 const object = 'FRRConfiguration';

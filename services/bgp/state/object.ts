@@ -13,7 +13,7 @@ import type { ManagedKind, ManagedObject } from '../../../core/events/bgp.ts';
 import { isObject, parseJson } from '../../../core/json.ts';
 import type { ObjectDecided } from '../../../core/routing/facts.ts';
 import { decidedOn, isOurs, ownershipOf } from '../../../core/routing/ownership.ts';
-import type { State } from '../state.ts';
+import type { State } from './state.ts';
 
 export type DesiredObject = Omit<ObjectDecided, 'kind'>;
 

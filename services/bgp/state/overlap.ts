@@ -1,6 +1,6 @@
 /** Finds overlapping subnets of different networks, which OVN-Kubernetes does not check. */
-import { type Address, parseCidr } from '../../core/address.ts';
-import type { BgpRouting } from '../../core/events/bgp.ts';
+import { type Address, parseCidr } from '../../../core/address.ts';
+import type { BgpRouting } from '../../../core/events/bgp.ts';
 
 export interface Range {
   readonly family: Address['family'];

@@ -2,10 +2,16 @@
 import { failureReasons } from '../../../core/events/bgp.ts';
 import { canonicalJson, listOf, parseJson, property, textOf } from '../../../core/json.ts';
 import { decidedOn } from '../../../core/routing/ownership.ts';
-import { type ConditionResult, failed, inProgress, succeeded } from '../conditions/condition.ts';
-import { notServed } from '../kinds.ts';
-import type { State } from '../state.ts';
-import { configOwner, type DesiredObject, isContained, present, unmanaged } from './object.ts';
+import { type ConditionResult, failed, inProgress, succeeded } from '../state/condition.ts';
+import { notServed } from '../state/kinds.ts';
+import type { State } from '../state/state.ts';
+import {
+  configOwner,
+  type DesiredObject,
+  isContained,
+  present,
+  unmanaged,
+} from '../state/object.ts';
 
 const TYPE = 'NetworkOperatorPatched';
 const FAILED = failureReasons.Network;

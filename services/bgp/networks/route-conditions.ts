@@ -4,10 +4,10 @@ import { type BgpConfig, failureReasons } from '../../../core/events/bgp.ts';
 import { traitsOf } from '../../../core/events/clouds.ts';
 import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import { list } from '../../../core/sentences.ts';
-import { waitForRoutes } from '../desired/passes.ts';
-import { hasOtherHostname } from '../routes.ts';
-import type { Coverage, Routes, State } from '../state.ts';
-import { type ConditionResult, failed, inProgress, type PendingTimes } from './condition.ts';
+import { waitForRoutes } from './passes.ts';
+import { hasOtherHostname } from './routes.ts';
+import type { Coverage, Routes, State } from '../state/state.ts';
+import { type ConditionResult, failed, inProgress, type PendingTimes } from '../state/condition.ts';
 
 /** A message names this many nodes or prefixes at most. */
 const MAX_NAMED = 5;

@@ -1,14 +1,14 @@
 /** Which drained routers leave the path of the Layer2 networks, and how far that has come. */
-import { hasOwnTables } from '../../core/rollout.ts';
-import { shapeOf } from '../../core/routing/networks.ts';
-import { hostOf, matches, selectorOf } from '../../core/routing/node-choice.ts';
+import { hasOwnTables } from '../../../core/rollout.ts';
+import { shapeOf } from '../../../core/routing/networks.ts';
+import { hostOf, matches, selectorOf } from '../../../core/routing/node-choice.ts';
 import {
   decidedOn,
   excludedHosts,
   ownCopies,
   ownFrrConfigurations,
-} from '../../core/routing/ownership.ts';
-import { hadNeighbor, hostsInTurn, turnsOn } from '../../core/routing/turn-labels.ts';
+} from '../../../core/routing/ownership.ts';
+import { hadNeighbor, hostsInTurn, turnsOn } from '../../../core/routing/turn-labels.ts';
 import {
   covers,
   coversAt,
@@ -17,10 +17,10 @@ import {
   pathsOf,
   readyNodes,
   reportedPaths,
-} from '../../core/routing/paths.ts';
-import type { DesiredObject } from './desired/object.ts';
-import type { State } from './state.ts';
-import { networkSelectorsOf } from './taken-subnets.ts';
+} from '../../../core/routing/paths.ts';
+import type { DesiredObject } from '../state/object.ts';
+import type { State } from '../state/state.ts';
+import { networkSelectorsOf } from '../networks/taken-subnets.ts';
 
 /**
  * The drained nodes whose routes are withdrawn. A router leaves only beside a confirmed path, and

@@ -4,8 +4,14 @@ import type { BgpRouting } from '../../../core/events/bgp.ts';
 import { listOf, parseJson, property, textOf } from '../../../core/json.ts';
 import { REFERENCE_PREFIX } from '../../../core/routing/managed-object.ts';
 import { decidedOn, ownershipOf } from '../../../core/routing/ownership.ts';
-import type { Snapshot, State } from '../state.ts';
-import { absent, type DesiredObject, ownLabels, ownReferenceObjects, present } from './object.ts';
+import type { Snapshot, State } from '../state/state.ts';
+import {
+  absent,
+  type DesiredObject,
+  ownLabels,
+  ownReferenceObjects,
+  present,
+} from '../state/object.ts';
 import { currentSpec, specSelecting } from './route-advertisements.ts';
 
 export const TYPE = 'RouteAdvertisementsAccepted';

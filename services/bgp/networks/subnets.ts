@@ -2,15 +2,15 @@
  * The subnets that a network may have: private and global IPv6 ones, or those that the
  * CUDNBgpConfig allows, without what the cluster or its neighbors use (`docs/reference/bgp.md`).
  */
-import { parseAddress } from '../../core/address.ts';
-import { type BgpRouting, failureReasons } from '../../core/events/bgp.ts';
-import { listOf, parseJson, property, textOf } from '../../core/json.ts';
-import { list } from '../../core/sentences.ts';
-import { type ConditionResult, failed } from './conditions/condition.ts';
-import { routingSpecProblem } from './conditions/spec.ts';
-import { groupsOf } from './desired/zones.ts';
-import { firstNot, type Range, rangeOf, rangesOf } from './overlap.ts';
-import type { Limits, ReservedRange, State } from './state.ts';
+import { parseAddress } from '../../../core/address.ts';
+import { type BgpRouting, failureReasons } from '../../../core/events/bgp.ts';
+import { listOf, parseJson, property, textOf } from '../../../core/json.ts';
+import { list } from '../../../core/sentences.ts';
+import { type ConditionResult, failed } from '../state/condition.ts';
+import { routingSpecProblem } from '../state/spec.ts';
+import { groupsOf } from '../groups/zones.ts';
+import { firstNot, type Range, rangeOf, rangesOf } from '../state/overlap.ts';
+import type { Limits, ReservedRange, State } from '../state/state.ts';
 import { takenSubnetsOf } from './taken-subnets.ts';
 
 /** RFC 1918, the shared space of RFC 6598, and unique local addresses of IPv6. */

@@ -16,7 +16,7 @@ import { canonicalJson } from '../../../core/json.ts';
 import { parseDuration } from '../../../core/kube-object.ts';
 import { sessionAnnotationProblem } from '../../../core/routing/session-annotations.ts';
 import { compile, isObjectName } from '../../../core/selector.ts';
-import { rangesOf } from '../overlap.ts';
+import { rangesOf } from './overlap.ts';
 import { type ConditionResult, failed } from './condition.ts';
 
 const TYPE = 'CUDNCreated';

@@ -3,7 +3,7 @@ import { ZONE } from '../../../core/annotations.ts';
 import { matches, nodesOf, selectorOf } from '../../../core/routing/node-choice.ts';
 import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import { type Peering, runningOf } from '../../../core/routing/paths.ts';
-import type { State } from '../state.ts';
+import type { State } from '../state/state.ts';
 import { type Group, type Named, namesOf } from './zones.ts';
 
 function sharesNode(state: State, { spec }: Named, group: Group): boolean {

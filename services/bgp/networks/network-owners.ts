@@ -1,9 +1,9 @@
 /** Which CUDNBgpRouting owns each network: the older one, if several ask for it (rule B7). */
-import { areTwins, idOf, isOurFinalizer } from '../../core/events/apis.ts';
-import type { BgpRouting } from '../../core/events/bgp.ts';
-import { decidedOn, ownershipOf } from '../../core/routing/ownership.ts';
-import { CUDN_PREFIX, ownReferenceObjects } from './desired/object.ts';
-import type { Limits, State } from './state.ts';
+import { areTwins, idOf, isOurFinalizer } from '../../../core/events/apis.ts';
+import type { BgpRouting } from '../../../core/events/bgp.ts';
+import { decidedOn, ownershipOf } from '../../../core/routing/ownership.ts';
+import { CUDN_PREFIX, ownReferenceObjects } from '../state/object.ts';
+import type { Limits, State } from '../state/state.ts';
 import { specProblemOf } from './subnets.ts';
 
 const object = 'ClusterUserDefinedNetwork';

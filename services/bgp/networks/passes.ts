@@ -4,9 +4,9 @@
  */
 import { ADVERTISED, RESYNC } from '../../../core/annotations.ts';
 import { decidedOn } from '../../../core/routing/ownership.ts';
-import type { PendingTimes } from '../conditions/condition.ts';
-import type { State } from '../state.ts';
-import type { DesiredObject } from './object.ts';
+import type { PendingTimes } from '../state/condition.ts';
+import type { State } from '../state/state.ts';
+import type { DesiredObject } from '../state/object.ts';
 
 const WAIT = 'routes';
 /** Another pass is asked for when a wait has lasted this long, and never after the last time. */

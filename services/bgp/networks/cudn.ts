@@ -10,10 +10,10 @@ import {
   type PendingTimes,
   reportOf,
   succeeded,
-} from '../conditions/condition.ts';
-import { silenceCause } from '../conditions/routes.ts';
-import { cudnOf } from '../network-owners.ts';
-import type { Snapshot, State } from '../state.ts';
+} from '../state/condition.ts';
+import { silenceCause } from './route-conditions.ts';
+import { cudnOf } from './network-owners.ts';
+import type { Snapshot, State } from '../state/state.ts';
 import {
   absent,
   CUDN_PREFIX,
@@ -25,7 +25,7 @@ import {
   present,
   routingOwner,
   unmanaged,
-} from './object.ts';
+} from '../state/object.ts';
 
 export const TYPE = 'CUDNCreated';
 const object = 'ClusterUserDefinedNetwork';

@@ -17,10 +17,10 @@ import {
   type PendingTimes,
   reportOf,
   succeeded,
-} from '../conditions/condition.ts';
-import { missingRoutes } from '../conditions/routes.ts';
-import { notServed } from '../kinds.ts';
-import type { Coverage, Routes, Snapshot, State } from '../state.ts';
+} from '../state/condition.ts';
+import { missingRoutes } from './route-conditions.ts';
+import { notServed } from '../state/kinds.ts';
+import type { Coverage, Routes, Snapshot, State } from '../state/state.ts';
 import { excludedFamilies } from './families.ts';
 import {
   absent,
@@ -34,7 +34,7 @@ import {
   routingOwner,
   sharedName,
   unmanaged,
-} from './object.ts';
+} from '../state/object.ts';
 
 export const TYPE = 'RouteAdvertisementsCreated';
 const object = 'RouteAdvertisements';

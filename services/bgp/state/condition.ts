@@ -8,7 +8,7 @@ import type {
   PendingTime,
   Phase,
 } from '../../../core/events/bgp.ts';
-import type { AwsDecided, RoutingDecided, State } from '../state.ts';
+import type { AwsDecided, RoutingDecided, State } from './state.ts';
 
 /** A condition, and the phase that it alone would lead to. */
 export interface ConditionResult {

@@ -1,6 +1,6 @@
 /** The collections that must be listed, or known not to be served, before bgp decides anything. */
-import type { ManagedKind } from '../../core/events/bgp.ts';
-import { crdOf, kinds } from '../../core/kinds.ts';
+import type { ManagedKind } from '../../../core/events/bgp.ts';
+import { crdOf, kinds } from '../../../core/kinds.ts';
 
 /** As `KindObserved` names them. */
 export const needed = [

@@ -1,12 +1,12 @@
 /** Whether the network that a routing only refers to (`networkRef`) may be advertised. */
-import { ADVERTISE, ADVERTISED, isOptedIn, NETWORK_REF } from '../../core/annotations.ts';
-import type { BgpRouting, ManagedObject, ResolvedNetwork } from '../../core/events/bgp.ts';
-import { parseJson, property, textOf } from '../../core/json.ts';
-import { networkSubnetsOf } from '../../core/routing/networks.ts';
-import { advertisementsOfReferences } from './desired/references.ts';
+import { ADVERTISE, ADVERTISED, isOptedIn, NETWORK_REF } from '../../../core/annotations.ts';
+import type { BgpRouting, ManagedObject, ResolvedNetwork } from '../../../core/events/bgp.ts';
+import { parseJson, property, textOf } from '../../../core/json.ts';
+import { networkSubnetsOf } from '../../../core/routing/networks.ts';
+import { advertisementsOfReferences } from './reference-advertisements.ts';
 import { bySeniority } from './network-owners.ts';
-import { Subnets } from './overlap.ts';
-import type { Limits, Reference, State } from './state.ts';
+import { Subnets } from '../state/overlap.ts';
+import type { Limits, Reference, State } from '../state/state.ts';
 import { subnetsProblemOf, withoutNetworks } from './subnets.ts';
 
 const object = 'ClusterUserDefinedNetwork';

@@ -8,10 +8,10 @@ import type { ManagedObject } from '../../../core/events/bgp.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { shapeOf } from '../../../core/routing/networks.ts';
 import { list } from '../../../core/sentences.ts';
-import { type ConditionResult, failed } from '../conditions/condition.ts';
-import type { Routes, Snapshot, State } from '../state.ts';
-import type { DesiredObject } from './object.ts';
-import type { Group } from './zones.ts';
+import { type ConditionResult, failed } from '../state/condition.ts';
+import type { Routes, Snapshot, State } from '../state/state.ts';
+import type { DesiredObject } from '../state/object.ts';
+import type { Group } from '../groups/zones.ts';
 
 const nameOf = (addressOrSubnet: string): string => `IPv${familyOf(addressOrSubnet)}`;
 

@@ -8,8 +8,8 @@ import { canonicalJson, same } from '../../../core/json.ts';
 import { hashOf } from '../../../core/names.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { type NodeChoice, nodeSelectorOf, selectorOf } from '../../../core/routing/node-choice.ts';
-import type { State } from '../state.ts';
-import { FRR_PREFIX } from './object.ts';
+import type { State } from '../state/state.ts';
+import { FRR_PREFIX } from '../state/object.ts';
 
 /** Each group has one FRRConfiguration. */
 export interface Group {

@@ -16,8 +16,8 @@ import {
   selectorOf,
 } from '../../../core/routing/node-choice.ts';
 import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
-import type { PendingTimes } from '../conditions/condition.ts';
-import type { State } from '../state.ts';
+import type { PendingTimes } from '../state/condition.ts';
+import type { State } from '../state/state.ts';
 import type { Group } from './zones.ts';
 
 /** aws-sync keeps the peers of such nodes for the same time. */

@@ -1,21 +1,21 @@
 /** The networks that nodes, OVN-Kubernetes and other advertisements use (rule B9). */
-import { type Cidr, parseCidr } from '../../core/address.ts';
+import { type Cidr, parseCidr } from '../../../core/address.ts';
 import {
   JOIN_IFADDRS,
   type Labels,
   MASQUERADE_SUBNET,
   TRANSIT_IFADDR,
-} from '../../core/annotations.ts';
-import { cloudConfig } from '../../core/cloud-private-ip.ts';
-import type { ManagedObject } from '../../core/events/bgp.ts';
-import { listOf, parseJson, property, textOf } from '../../core/json.ts';
-import { labelSelectorOf } from '../../core/kube-object.ts';
-import { hostCidrs, parseAnnotation, primaryIfaddr } from '../../core/node-annotations.ts';
-import { networkSubnetsOf } from '../../core/routing/networks.ts';
-import { decidedOn, isOurs } from '../../core/routing/ownership.ts';
-import { compile, type Selector } from '../../core/selector.ts';
-import { CUDN_PREFIX } from './desired/object.ts';
-import type { NetworkUse, NodeNetworks, State } from './state.ts';
+} from '../../../core/annotations.ts';
+import { cloudConfig } from '../../../core/cloud-private-ip.ts';
+import type { ManagedObject } from '../../../core/events/bgp.ts';
+import { listOf, parseJson, property, textOf } from '../../../core/json.ts';
+import { labelSelectorOf } from '../../../core/kube-object.ts';
+import { hostCidrs, parseAnnotation, primaryIfaddr } from '../../../core/node-annotations.ts';
+import { networkSubnetsOf } from '../../../core/routing/networks.ts';
+import { decidedOn, isOurs } from '../../../core/routing/ownership.ts';
+import { compile, type Selector } from '../../../core/selector.ts';
+import { CUDN_PREFIX } from '../state/object.ts';
+import type { NetworkUse, NodeNetworks, State } from '../state/state.ts';
 
 /** What each internal network is, unless the cluster shows another one of that family. */
 const defaults = {
