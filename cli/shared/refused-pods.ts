@@ -50,5 +50,9 @@ async function askNamedCluster(
   const { clusterOf } = await import('./cluster.ts');
   const { openCluster } = await import('../../adapters/kubernetes/cluster.ts');
   const cluster = openCluster(await clusterOf(options));
-  return cluster.get(FIRST_REQUESTS, signal).finally(() => cluster.close());
+  try {
+    return await cluster.get(FIRST_REQUESTS, signal);
+  } finally {
+    await cluster.close();
+  }
 }
