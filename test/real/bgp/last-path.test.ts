@@ -12,6 +12,8 @@ import { openRoutedSite, type RoutedSite, slowPollMs } from './routed-site.ts';
 const RELEASE = '291cde7';
 /** Within this time a write would have reached the routers. */
 const RELOAD_MS = 8_000;
+/** Without a new hold time, each turn would take three minutes. */
+const WITH_BFD = { livenessDetection: 'bfd', holdTime: '30s' } as const;
 
 const selectsEverything = {
   apiVersion: 'k8s.ovn.org/v1',
@@ -43,9 +45,9 @@ describeRealBgp('a routed network with real FRR', function (ground) {
   });
   afterEachTest(() => assert.equal(site.takeOutageMs(), 0, 'time without any route'));
 
-  const replaceServices = async (options: { checkout?: string } = {}) => {
+  const replaceServices = async () => {
     await site.system.services.stop();
-    await site.system.startServices(options);
+    await site.system.startServices();
   };
   const frrObject = (zone: string) => site.system.get('frrconfigurations', `cudn-bgp-zone-${zone}`);
 
@@ -89,7 +91,7 @@ describeRealBgp('a routed network with real FRR', function (ground) {
     const isAccepted = () =>
       system.condition('routeadvertisements', 'theirs', 'Accepted')?.status === 'True';
     await system.until('their copies exist', isAccepted);
-    await site.edit({ livenessDetection: 'bfd' });
+    await site.edit(WITH_BFD);
     await site.untilCondition('ReplacingSessions');
     await site.untilSettled();
     await site.untilRoutes('ab');
@@ -102,10 +104,11 @@ describeRealBgp('a routed network with real FRR', function (ground) {
 
   it(`keeps a route when ${RELEASE} is upgraded in the middle of a wrong edit`, async () => {
     const { system } = site;
-    await replaceServices({ checkout });
+    await system.services.stop();
     // Without OVN-Kubernetes the copies stay, so the release waits after its first step.
     await system.ovnk.stop();
-    await site.edit({ livenessDetection: 'bfd', remoteASN: 64_521 });
+    await site.edit({ ...WITH_BFD, remoteASN: 64_521 });
+    await system.startServices({ checkout });
     const isWithdrawn = () => !('sluice.dev/advertised' in frrObject('a').metadata.labels);
     await system.until('the first zone is withdrawn', isWithdrawn);
     await system.services.stop();
@@ -114,7 +117,7 @@ describeRealBgp('a routed network with real FRR', function (ground) {
     await site.untilCondition('SessionsDown', 'SessionsEstablished');
     await sleep(RELOAD_MS);
     assert.equal(site.routes.length, 1);
-    await site.edit({ livenessDetection: 'bfd' });
+    await site.edit(WITH_BFD);
     await site.untilRoutes('ab');
   });
 });
