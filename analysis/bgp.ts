@@ -18,6 +18,7 @@ import { networkSubnetsOf } from '../core/routing/networks.ts';
 import { nodesOf } from '../core/routing/node-choice.ts';
 import { ownFrrConfigurations } from '../core/routing/ownership.ts';
 import { readyNodes } from '../core/routing/paths.ts';
+import { refusalIn } from '../services/bgp/emit/kube-events.ts';
 import { sessionsOf, type SessionState } from '../services/bgp/conditions/sessions.ts';
 import { sharedName } from '../services/bgp/state/object.ts';
 import { type Group, groupsOf, missingLabels, namesOf } from '../services/bgp/groups/zones.ts';
@@ -247,6 +248,7 @@ export function mainCondition({ phase, conditions }: ResourceStatus): Condition 
     .filter((one) => phase === 'Ready' || !isWarning(one));
   return (
     blocked ??
+    refusalIn(phase, normal) ??
     normal.find(({ status }) => status === 'False') ??
     (phase === 'Ready' ? undefined : normal.find(({ status }) => status === 'Unknown'))
   );

@@ -33,7 +33,13 @@ export function sharedSessionProblems(before: SettledBgp, after: SettledBgp): re
     ...sessions.flatMap(openedFilter).slice(0, 1),
   ];
   return findings.map(({ reason, severity, ...texts }) => ({
-    kind: { reason, severity, topic: 'BGP', headline: () => 'BGP sessions would be affected' },
+    kind: {
+      reason,
+      severity,
+      topic: 'BGP',
+      showsRemedy: true,
+      headline: () => 'BGP sessions would be affected',
+    },
     object: `${configTopic(after.config ?? {})}/cluster`,
     ...texts,
   }));

@@ -16,6 +16,8 @@ export type Topic =
   | 'BGP';
 
 export interface Kind {
+  /** The text of a plan has the remedy too, because it names a value. */
+  readonly showsRemedy?: boolean;
   /** One word in CamelCase, for programs. `tools/reference/reasons.ts` has its remedy. */
   readonly reason: string;
   readonly severity: Severity;

@@ -93,7 +93,7 @@ export function problemText(problems: readonly Problem[]): string {
       .map(
         ({ kind, cause, remedy }) =>
           `${kind.severity === 'problem' ? 'Not safe' : 'Warning'}: ${cause}.` +
-          (kind.topic === 'CLAIMS' && remedy ? ` To do: ${remedy}` : ''),
+          ((kind.topic === 'CLAIMS' || kind.showsRemedy) && remedy ? ` To do: ${remedy}` : ''),
       ),
     ...(all.length > MOST_PROBLEMS
       ? [`And ${all.length - MOST_PROBLEMS} more with ${reason}: -o json lists them.`]

@@ -130,6 +130,6 @@ describe('an egress IP that is advertised over BGP', () => {
   it('makes an edit unsafe that restarts the sessions of its node', async () => {
     const config = givenConfig({ zones: zones3.slice(0, 1), holdTime: '9s', generation: 2 });
     const text = plan(await advertised(), { kind: 'BgpConfigObserved', config });
-    assert.match(text, /^problem: .* while the sessions of worker-a restart, for up to /);
+    assert.match(text, /^problem: .* while the sessions of worker-a restart, usually for /);
   });
 });

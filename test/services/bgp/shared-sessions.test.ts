@@ -98,6 +98,7 @@ describe('a first config beside the object of someone else', () => {
       const verdict = await verdictOn(cluster, object);
       assert.match(verdict, /^2\nFRRConfigurationConflict: FRRConfiguration lb-a .*worker-a/);
       assert.match(verdict, words);
+      assert.doesNotMatch(verdict, /Degraded: FRR and route/);
       await apply(cluster, object);
       assert.deepEqual(
         allSessions(cluster).filter(({ node }) => node === 'worker-a'),
