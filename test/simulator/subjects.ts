@@ -22,6 +22,7 @@ export const subjects: readonly Subject[] = Object.entries({
   claims: plan.FIRST_CLAIM_SEED,
   rollouts: plan.FIRST_ROLLOUT_SEED,
   twins: plan.FIRST_TWIN_SEED,
+  'cloud-twins': plan.FIRST_CLOUD_TWIN_SEED,
 }).map(([name, first], index, all) => ({
   name,
   first,

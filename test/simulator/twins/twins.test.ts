@@ -4,7 +4,7 @@ import { FIRST_CLOUD_TWIN_SEED, FIRST_TWIN_SEED } from '../plan.ts';
 import { simulateMany } from '../threads.ts';
 
 /** `make simulate FROM=6000000` runs more of them. */
-const SEEDS = 20;
+const SEEDS = 40;
 
 describe('twin runs', function () {
   this.timeout(600_000);
