@@ -81,6 +81,11 @@ export class Draft {
     return peersOf(this.spec);
   }
 
+  /** Whether it is this home object, or one of its temporary objects. */
+  belongsTo(home: string): boolean {
+    return this.name === home || this.name.endsWith(`.${home}`);
+  }
+
   conflictsWith({ spec }: { readonly spec: string }): boolean {
     return areIncompatible(this.spec, spec);
   }

@@ -60,6 +60,6 @@ export function advanceRollout(scene: Scene, groups: readonly Group[]): Rollout 
 /** Returns the title of the group that the object serves, or else its name. */
 export function titleOf({ state }: Scene, targets: readonly Target[], draft: Draft): string {
   const groups = targets.map(({ group }) => group);
-  const own = targets.find(({ home }) => draft.name === home || draft.name.endsWith(`.${home}`));
+  const own = targets.find(({ home }) => draft.belongsTo(home));
   return (own?.group ?? successorOf(state, draft, groups))?.title ?? draft.name;
 }

@@ -29,6 +29,7 @@ export class Scene {
   readonly paths: readonly Path[];
   readonly #pathsByNode: ReadonlyMap<string, readonly Path[]>;
   readonly #reportsByNode: ReadonlyMap<string, readonly Session[]>;
+  #nodesByHost: ReadonlyMap<string, string> | undefined;
 
   constructor(
     state: State,
@@ -59,8 +60,8 @@ export class Scene {
   get nodesInTurn(): readonly string[] {
     const hosts = new Set(this.drafts.flatMap(({ turns }) => [...turns.keys()]));
     if (hosts.size === 0) return [];
-    const nodes = new Map(this.state.nodes.keys().map((node) => [this.hostOf(node), node]));
-    return [...hosts].map((host) => nodes.get(host) ?? host).toSorted();
+    this.#nodesByHost ??= new Map(this.state.nodes.keys().map((node) => [this.hostOf(node), node]));
+    return [...hosts].map((host) => this.#nodesByHost?.get(host) ?? host).toSorted();
   }
 
   hostOf(node: string): string {

@@ -48,7 +48,7 @@ export function targetOf(scene: Scene, group: Group, home: string): Target {
 /** A new neighbor reaches all nodes of an object at once, so none of them may refuse it. */
 function wouldAddConflict({ drafts, foreign }: Scene, home: string, spec: string): boolean {
   return drafts
-    .filter(({ name }) => name === home || name.endsWith(`.${home}`))
+    .filter((draft) => draft.belongsTo(home))
     .filter((draft) => !draft.conflictsWith({ spec }))
     .some((draft) =>
       draft.servedNodes
