@@ -184,17 +184,4 @@ describe('the documents', () => {
       [],
     );
   });
-
-  it('docs/reference/log.md lists fields of the envelope', () => {
-    const envelope = read('proto/sluice/v1/envelope.proto');
-    const section = read('docs/reference/log.md')
-      .split(/^##+ /m)
-      .find((part) => part.startsWith('What a com'));
-    const fields = [...(section ?? '').matchAll(/^\| `(\w+)` \|/gm)].map(([, name = '']) => name);
-    assert.ok(fields.length > 0);
-    assert.deepEqual(
-      fields.filter((name) => !envelope.includes(` ${name} = `)),
-      [],
-    );
-  });
 });

@@ -2,6 +2,7 @@
 import { advice } from '../../analysis/bgp.ts';
 import type { RefusalReason } from '../../core/events/decision.ts';
 import { alertOf } from './reason-alerts.ts';
+import { code, section } from './table.ts';
 
 type Remedies = Readonly<Record<string, string>>;
 
@@ -147,31 +148,42 @@ const plans: Remedies = {
   RouteInterrupted: 'Apply it when traffic may be interrupted.',
 };
 
+const hasOwnAlert = (reason: string): boolean => alertOf(reason) !== undefined;
+
+const conditionsWhere = (isChosen: (reason: string) => boolean): Remedies =>
+  Object.fromEntries(Object.entries(conditions).filter(([reason]) => isChosen(reason)));
+
 const sections: Readonly<Record<string, Remedies>> = {
   'An address has no node': refusals,
   'Addresses and nodes': addresses,
   'Sluice and OVN-Kubernetes': controllers,
   Claims: claims,
-  BGP: { ...routing, ...conditions },
+  BGP: { ...routing, ...conditionsWhere(hasOwnAlert) },
+  'Conditions of BGP': conditionsWhere((reason) => !hasOwnAlert(reason)),
   'Only in plans': plans,
 };
 
 export const remedies: ReadonlyMap<string, string> = new Map(
-  Object.values(sections).flatMap((section) => Object.entries(section)),
+  Object.values(sections).flatMap((some) => Object.entries(some)),
 );
 
 /** Undefined = nobody has said which alert the reason raises. */
 export function alertText(reason: string): string | undefined {
-  if (reason in plans) return 'none: it has not happened';
+  if (reason in plans) return 'none';
   if (reason in refusals) return alertOf('NoNode');
-  return alertOf(reason) ?? (reason in conditions ? 'that of the phase' : undefined);
+  return alertOf(reason) ?? (reason in conditions ? 'that of `Degraded` or `NotReady`' : undefined);
 }
 
 export const reasonSections = (): string[] =>
-  Object.entries(sections).map(([title, section]) => {
-    const cellsOf = (reason: string): string => `${section[reason]} | ${alertText(reason)}`;
-    const rows = [...Map.groupBy(Object.keys(section), cellsOf)].map(
-      ([cells, reasons]) => `| \`${reasons.join('`, `')}\` | ${cells} |`,
-    );
-    return [`## ${title}`, '', '| reason | remedy | alert |', '|---|---|---|', ...rows].join('\n');
+  Object.entries(sections).map(([title, remedyOf]) => {
+    const reasons = Object.keys(remedyOf);
+    const equals = Map.groupBy(reasons, (reason) => `${remedyOf[reason]} ${alertText(reason)}`);
+    const rows = [...equals.values()].map((group) => {
+      const [reason = ''] = group;
+      return [group.map(code).join(', '), remedyOf[reason] ?? '', alertText(reason) ?? ''];
+    });
+    const [alert, ...otherAlerts] = new Set(reasons.map(alertText));
+    if (otherAlerts.length > 0) return section(title, ['reason', 'remedy', 'alert'], rows);
+    const withoutAlert = rows.map((row) => row.slice(0, -1));
+    return `${section(title, ['reason', 'remedy'], withoutAlert)}\n\nAlert: ${alert}.`;
   });
