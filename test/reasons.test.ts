@@ -1,6 +1,6 @@
 /** Each reason that a diagnostic or a plan can give has a remedy in the reference. */
 import assert from 'node:assert/strict';
-import { globSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { mismatchVerbs } from '../core/events/mismatch.ts';
 import { alertText, remedies } from '../tools/reference/reasons.ts';
 
@@ -9,16 +9,22 @@ const reasonsIn = (source: string): readonly string[] =>
   source.match(/(?<=(?:\breason:|\bspecificReason:|(?:[^.\w]|\.{3})\w+\()\s*')[A-Z]\w+(?=')/g) ??
   [];
 
+const sourcesIn = (folder: string): readonly string[] =>
+  readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.ts'))
+    .map((name) => `${folder}/${name}`);
+
 const lacking = (reasons: readonly string[]): readonly string[] =>
   reasons.filter((reason) => !remedies.get(reason));
 
 describe('the page of reasons', () => {
   it('has a remedy for each reason in the source', () => {
-    const files = globSync([
-      'analysis/{advertisements,problems,plan}/**/*.ts',
-      'analysis/why/{built-in,host-settings,operators}.ts',
+    // Unlike a pattern, a folder that has moved fails the test.
+    const files = [
+      ...['bgp', 'built-in', 'problems', 'plan'].flatMap((name) => sourcesIn(`analysis/${name}`)),
+      'analysis/why/host-settings.ts',
       'core/events/selection.ts',
-    ]);
+    ];
     const reasons = files.flatMap((file) => reasonsIn(readFileSync(file, 'utf8')));
     assert.ok(reasons.length > 50, `only ${reasons.length} reasons were found`);
     assert.deepEqual(lacking([...reasons, ...Object.keys(mismatchVerbs)]), []);
