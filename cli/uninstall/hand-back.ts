@@ -33,12 +33,12 @@ export async function refusalOf(
   });
   if (reasons.length === 0) return '';
   const { way, namespace, publisher, release, revision } = uninstall;
-  const page = way === 'pools' ? 'docs/guide/pools.md' : 'docs/install/migration.md';
+  const section = `Handing back from ${way === 'pools' ? 'pools' : 'a takeover'}`;
   return `The uninstall is refused, because the egress IPs are not handed back:
 ${reasons.map((reason) => `  * ${reason}`).join('\n')}
 Nothing was removed. Helm accepts no upgrade of the release until you run:
   helm rollback ${release} ${revision} -n ${namespace}
-Follow "Handing back" in ${page}. Or run this, and uninstall again:
+Follow "${section}" in docs/install/uninstall.md. Or run this, and uninstall again:
   kubectl -n ${namespace} annotate deploy/${publisher} ${OVERRIDE}=anyway
 `;
 }

@@ -63,7 +63,7 @@ async function cleanUp(cluster: OpenCluster, work: Work): Promise<number> {
     process.stdout.write(`${lines.join('\n')}\n`);
     await sleep(PAUSE_MS, signal);
   }
-  process.stderr.write('the cleanup is incomplete; see "Uninstall" in docs/install/upgrade.md\n');
+  process.stderr.write('the cleanup is incomplete; see docs/install/uninstall.md\n');
   return exit.notFine;
 }
 
