@@ -185,3 +185,9 @@ export const escapeOf = (letter: string): string =>
 
 /** The text on one line, with such characters escaped. Objects may contain any text. */
 export const printable = (text: string): string => text.replace(deceptive, escapeOf);
+
+const MAX_QUOTED: number = 100;
+
+/** Quotes the beginning of an invalid value, and says what it should be. */
+export const isNot = (text: string, expected: string): string =>
+  `${JSON.stringify(text.slice(0, MAX_QUOTED))} is not ${expected}`;

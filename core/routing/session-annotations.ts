@@ -2,13 +2,13 @@
 import { ACCEPT_PREFIXES, BFD_PROFILE } from '../annotations.ts';
 import type { BgpConfig } from '../events/bgp.ts';
 import { isObject, parseJson } from '../json.ts';
+import { isNot } from '../sentences.ts';
 import type { BfdProfile } from './frr-spec.ts';
 import { type PrefixFilter, type PrefixRule, rangeOf } from './prefix-filter.ts';
 
 export const sessionAnnotations: readonly string[] = [ACCEPT_PREFIXES, BFD_PROFILE];
 export const MAX_ANNOTATION_LENGTH: number = 4_096;
 const MAX_RULES: number = 64;
-const MAX_QUOTED: number = 100;
 
 interface Parsed<T> {
   readonly value?: T;
@@ -46,9 +46,6 @@ function problemOf(
   if (livenessDetection !== 'bfd') return 'remove it, or set spec.bgp.livenessDetection to bfd';
   return parseProfile(text).problem;
 }
-
-const isNot = (text: string, expected: string): string =>
-  `${JSON.stringify(text.slice(0, MAX_QUOTED))} is not ${expected}`;
 
 function parseFilter(text: string): Parsed<PrefixFilter> {
   const trimmed = text.trim();

@@ -11,6 +11,7 @@ import { isToken } from '../../../core/events/subject.ts';
 import { HOLD_TIME_RULE, holdSecondsOf } from '../../../core/hold-time.ts';
 import { property, textOf } from '../../../core/json.ts';
 import { compile } from '../../../core/selector.ts';
+import { isNot } from '../../../core/sentences.ts';
 
 type Rule = readonly [field: string, form: RegExp, expected: string];
 
@@ -78,9 +79,6 @@ function brokenRule(rules: readonly Rule[], annotations: Labels): string | undef
   }
   return undefined;
 }
-
-const isNot = (text: string, expected: string): string =>
-  `"${text.slice(0, 100)}" is not ${expected}`;
 
 function wrongAnnotation({ allowedSubnets }: BgpConfig, annotations: Labels): string | undefined {
   const holdTime = annotations[settings.holdTime] ?? '';
