@@ -1,7 +1,7 @@
 /**
  * The state of BGP routing for people: zones, sessions, networks, and what to do about problems.
  */
-import { isProblemWhenTrue, isWarning, repeatsPhase } from '../core/conditions.ts';
+import { isProblemWhenTrue, mainProblemOf, repeatsPhase } from '../core/conditions.ts';
 import {
   configTopic,
   fromApi,
@@ -18,7 +18,6 @@ import { networkSubnetsOf } from '../core/routing/networks.ts';
 import { nodesOf } from '../core/routing/node-choice.ts';
 import { ownFrrConfigurations } from '../core/routing/ownership.ts';
 import { readyNodes } from '../core/routing/paths.ts';
-import { refusalIn } from '../services/bgp/emit/kube-events.ts';
 import { sessionsOf, type SessionState } from '../services/bgp/conditions/sessions.ts';
 import { sharedName } from '../services/bgp/state/object.ts';
 import { type Group, groupsOf, missingLabels, namesOf } from '../services/bgp/groups/zones.ts';
@@ -243,15 +242,9 @@ export function mainCondition({ phase, conditions }: ResourceStatus): Condition 
   const blocked = conditions.find(
     ({ type, status }) => type === 'DeletionBlocked' && status === 'True',
   );
-  const normal = conditions
-    .filter((one) => !isProblemWhenTrue(one))
-    .filter((one) => phase === 'Ready' || !isWarning(one));
-  return (
-    blocked ??
-    refusalIn(phase, normal) ??
-    normal.find(({ status }) => status === 'False') ??
-    (phase === 'Ready' ? undefined : normal.find(({ status }) => status === 'Unknown'))
-  );
+  if (blocked !== undefined) return blocked;
+  if (phase !== 'Ready') return mainProblemOf({ phase, conditions });
+  return conditions.find((one) => one.status === 'False' && !isProblemWhenTrue(one));
 }
 
 export const OTHER_OPERATOR = 'OtherOperatorRuns';

@@ -40,3 +40,34 @@ export const repeatsPhase = ({ type }: Pick<Condition, 'type'>): boolean =>
 /** Most conditions report a problem when they are False, these when they are True. */
 export const isProblemWhenTrue = ({ type }: Pick<Condition, 'type'>): boolean =>
   problemsWhenTrue.has(type);
+
+const underWay: ReadonlySet<string> = new Set([
+  'Applying',
+  'Creating',
+  'Patching',
+  'Reconciling',
+  'ReplacingSessions',
+  'WaitingForAcceptance',
+  'WaitingForFRR',
+  'WaitingForNetwork',
+]);
+
+/** A step that is under way never makes a resource Degraded by itself. */
+export const isUnderWay = ({ reason }: Pick<Condition, 'reason'>): boolean => underWay.has(reason);
+
+export interface ResourceStatus {
+  readonly phase: Phase;
+  readonly conditions: readonly Condition[];
+}
+
+/** Returns the condition that explains the phase, or undefined if the resource is Ready. */
+export function mainProblemOf({ phase, conditions }: ResourceStatus): Condition | undefined {
+  if (phase === 'Ready') return undefined;
+  const steps = conditions.filter((one) => !isProblemWhenTrue(one) && !isWarning(one));
+  const unmet = steps.filter(({ status }) => status === 'False');
+  const first = unmet[0] ?? steps.find(({ status }) => status === 'Unknown');
+  if (phase !== 'Degraded') return first;
+  const failure = unmet.find((one) => !isUnderWay(one));
+  // Sessions depend on all earlier steps, so such a step says more than their loss.
+  return failure === undefined || failure.type === 'SessionsEstablished' ? first : failure;
+}

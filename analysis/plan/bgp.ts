@@ -1,4 +1,5 @@
 /** What bgp would write first after some changes, and which sessions would close in the end. */
+import { mainProblemOf } from '../../core/conditions.ts';
 import { canonicalAddress } from '../../core/address.ts';
 import type { Difference } from '../../core/collections/difference.ts';
 import { configTopic, type Named, routingTopic } from '../../core/events/apis.ts';
@@ -15,7 +16,6 @@ import {
 import { configSpecProblem } from '../../services/bgp/state/spec.ts';
 import { notReadyReason } from '../../services/bgp/decide.ts';
 import { groupsOf } from '../../services/bgp/groups/zones.ts';
-import { mainProblemOf } from '../../services/bgp/emit/kube-events.ts';
 import { bgp } from '../../services/bgp/service.ts';
 import type { State } from '../../services/bgp/state/state.ts';
 import { differs, isDefault } from '../../services/publisher/targets/bgp-object/differences.ts';

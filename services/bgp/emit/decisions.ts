@@ -1,4 +1,5 @@
 /** Decisions as events: one is emitted only if it differs from the last one on the log. */
+import { mainProblemOf } from '../../../core/conditions.ts';
 import { apiOf, configTopic, idOf, type Named, routingTopic } from '../../../core/events/apis.ts';
 import type { BgpConfig, BgpDecision, BgpRouting, Resource } from '../../../core/events/bgp.ts';
 import type { Cause, NewEvent } from '../../../core/events/event.ts';
@@ -11,7 +12,7 @@ import { releaseNetworkOperator } from '../routers/network-operator.ts';
 import type { DesiredObject } from '../state/object.ts';
 import { hasNetwork } from '../networks/network-owners.ts';
 import type { ConfigDecided, RoutingDecided, State } from '../state/state.ts';
-import { kubeEventsOf, mainProblemOf } from './kube-events.ts';
+import { kubeEventsOf } from './kube-events.ts';
 
 export function objectDecisionEvents(
   state: State,

@@ -1,30 +1,7 @@
 /** The Kubernetes Events of a decision: one per transition of the phase or of a condition. */
-import { isProblemWhenTrue, isWarning } from '../../../core/conditions.ts';
-import { type Condition, failureReasons, type Phase } from '../../../core/events/bgp.ts';
+import { isWarning, mainProblemOf, type ResourceStatus } from '../../../core/conditions.ts';
+import type { Condition } from '../../../core/events/bgp.ts';
 import type { KubeEvent } from '../../../core/events/kube-event.ts';
-
-interface ResourceStatus {
-  readonly phase: Phase;
-  readonly conditions: readonly Condition[];
-}
-
-/** The condition that explains the phase; undefined = the resource is Ready. */
-export function mainProblemOf({ phase, conditions }: ResourceStatus): Condition | undefined {
-  if (phase === 'Ready') return undefined;
-  const firstWith = (status: Condition['status']): Condition | undefined =>
-    conditions.find((one) => one.status === status && !isProblemWhenTrue(one) && !isWarning(one));
-  return refusalIn(phase, conditions) ?? firstWith('False') ?? firstWith('Unknown');
-}
-
-/** A refused first config explains the phase, although an earlier step is still under way. */
-export function refusalIn<T extends Pick<Condition, 'reason'>>(
-  phase: string,
-  conditions: readonly T[],
-): T | undefined {
-  if (phase !== 'Degraded' || !conditions.some(({ reason }) => reason === 'Patching'))
-    return undefined;
-  return conditions.find(({ reason }) => reason === failureReasons.FRRConfiguration);
-}
 
 export function kubeEventsOf(
   previous: ResourceStatus | undefined,

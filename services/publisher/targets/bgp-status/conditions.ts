@@ -4,6 +4,7 @@
 import {
   configPhase,
   isProblemWhenTrue,
+  isUnderWay,
   phaseOfFailure,
   worstPhase,
 } from '../../../../core/conditions.ts';
@@ -108,18 +109,6 @@ function summaryConditions(phase: Phase, steps: readonly Condition[]): readonly 
   }));
 }
 
-/** These never make a resource Degraded. */
-const underWay: ReadonlySet<string> = new Set([
-  'Applying',
-  'Creating',
-  'Patching',
-  'Reconciling',
-  'ReplacingSessions',
-  'WaitingForAcceptance',
-  'WaitingForFRR',
-  'WaitingForNetwork',
-]);
-
 /** While the cloud fails, what bgp waits for is only a consequence. */
 function causeOf(phase: Phase, problems: readonly Condition[]): Condition | undefined {
   const ofCloud = problems.find(
@@ -127,7 +116,7 @@ function causeOf(phase: Phase, problems: readonly Condition[]): Condition | unde
       type === 'CloudEndpointsDiscovered' ||
       (phase === 'Degraded' && reason === 'CloudReconcileFailed'),
   );
-  const lasting = problems.find(({ reason }) => !underWay.has(reason));
+  const lasting = problems.find((one) => !isUnderWay(one));
   return ofCloud ?? (phase === 'Degraded' ? lasting : undefined) ?? problems[0];
 }
 
