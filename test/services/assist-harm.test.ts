@@ -277,6 +277,23 @@ describe('assist with selectors', () => {
     await assertVerified(world);
   });
 
+  it('ends the failed drain of a node without the label that dies and is left', async () => {
+    for (const node of ['d', 'e']) world.node(node, { labels: { pool: 'lan' } });
+    world.placed('db', 2, 'd');
+    select(world, 'db', 'lan', false);
+    await begin(true, true);
+    world.drain('d');
+    await world.advance(200);
+    world.prober.setReachable('d', false);
+    await world.advance(30_000);
+    assert.equal(world.nodesOf('db'), 'e');
+    const fails = world.events.flatMap(({ event }) =>
+      event.kind === 'NodeDecided' && event.name === 'd' ? [event.drainFailure !== undefined] : [],
+    );
+    assert.deepEqual(fails, [true, false]);
+    await assertVerified(world);
+  });
+
   it('drains as ever where a selector without the label is ignored', async () => {
     await begin(false, false);
     world.drain('a');

@@ -78,7 +78,7 @@ function isLabelDue({ egressNodes, roles }: State, node: NodeState): boolean {
 function isSteered(state: State, node: NodeState, decision: LabelDecision | undefined): boolean {
   if (isLabelDue(state, node)) return true;
   const { trouble } = node.label;
-  const isTroubled = trouble === 'drained' || (trouble !== '' && hasLabel(node));
+  const isTroubled = trouble !== '' && (node.draining || hasLabel(node));
   const isNoted = hasRecord(node) || hasFailedDrain(node);
   return (isTroubled && state.roles.chooses === 'built-in') || isNoted || isOpen(decision);
 }
