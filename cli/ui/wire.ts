@@ -1,4 +1,4 @@
-/** What the server and the page tell each other; docs/guide/ui.md describes it for others. */
+/** What the server and the page tell each other; programs read it too (docs/guide/ui.md). */
 import type { MapAddress, MapChanges, MapEgressIP, MapNode } from '../../analysis/map.ts';
 import type { Problem, ProblemRecord } from '../../analysis/problems.ts';
 import type { BgpReport } from '../status/bgp.ts';
