@@ -5,6 +5,8 @@ const DEEPEST = 100;
 
 /** Undefined if the text is not JSON. Of duplicate keys the last one counts. */
 export function parseJson(text: string, deepest = DEEPEST): unknown {
+  // Callers pass '' for what is absent, which is too common to pay for an exception.
+  if (text === '') return undefined;
   try {
     const value: unknown = JSON.parse(text);
     // Each level takes two characters: a short text cannot be too deep.

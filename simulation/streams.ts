@@ -73,7 +73,14 @@ export class Streams {
   }
 }
 
+/** Events never change, and each call of `latest` asks for the subjects of the whole log. */
+const subjects = new WeakMap<Event, string>();
+
 export function subjectOf({ event }: StoredEvent): string {
+  const known = subjects.get(event);
+  if (known !== undefined) return known;
   const { kind, name } = topicOf(event);
-  return `${kind} ${name}`;
+  const subject = `${kind} ${name}`;
+  subjects.set(event, subject);
+  return subject;
 }
