@@ -30,7 +30,8 @@ function missingPaths(text: string): string[] {
     const isOurs = path.includes('/') && folders.has(path.split('/')[0]);
     if (!isOurs && !/^[a-z-]+(\/[\w-]+)*(\/|\.(ts|proto))$/.test(path)) return false;
     const pattern = path.replaceAll('.', '\\.').replaceAll('*', '[^/]*').replace(/\/$/, '');
-    return !files.some((file) => new RegExp(`(^|/)${pattern}(/|$)`).test(file));
+    const wanted = new RegExp(`(^|/)${pattern}(/|$)`);
+    return !files.some((file) => wanted.test(file));
   });
 }
 

@@ -6,7 +6,7 @@ import {
   type ControlPlaneOptions,
   startControlPlane,
 } from '../../dev/controlplane/controlplane.ts';
-import { repository } from '../../dev/controlplane/go-module.ts';
+import { RARE_GC, repository } from '../../dev/controlplane/go-module.ts';
 import { answers, bodyOf } from '../../dev/controlplane/http.ts';
 import { temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { PoolsWebhook, WEBHOOK_NAME } from '../../dev/controlplane/pools-webhook.ts';
@@ -187,7 +187,8 @@ export async function bundle(folder: string): Promise<string> {
 
 /** Throws the message of the bundler if it fails. */
 async function buildPrograms(folder: string): Promise<string> {
-  const { status, err } = await run('sh', [join(repository, 'tools', 'bundle.sh'), folder]);
+  const script = join(repository, 'tools', 'bundle.sh');
+  const { status, err } = await run('sh', [script, folder], { env: RARE_GC });
   if (status !== 0) throw new Error(`the bundle cannot be made: ${err}`);
   return folder;
 }

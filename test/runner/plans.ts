@@ -167,6 +167,7 @@ export const plans: Readonly<Record<string, Plan>> = {
     patterns: [
       'chart/{olm,post-render,sources}.test.ts',
       'simulator/{sample,search,twins/findings}.test.ts',
+      'runner.test.ts',
       ...endToEnd,
       ...withoutServers,
     ],

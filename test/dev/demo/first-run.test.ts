@@ -15,7 +15,8 @@ async function demoWith(
   const folder = temporaryFolder();
   for (const [name, script] of Object.entries(scripts))
     writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-  const env = { PATH: folder, XDG_CACHE_HOME: folder, FRR: 'off' };
+  const { NODE_COMPILE_CACHE } = process.env;
+  const env = { PATH: folder, XDG_CACHE_HOME: folder, FRR: 'off', NODE_COMPILE_CACHE };
   const demo = spawn(process.execPath, [...nodeArgs, 'dev/demo/main.ts'], { cwd: repository, env });
   return finish(demo).finally(() => removeFolder(folder));
 }
