@@ -5,7 +5,7 @@ const DEEPEST = 100;
 
 /** Undefined if the text is not JSON. Of duplicate keys the last one counts. */
 export function parseJson(text: string, deepest = DEEPEST): unknown {
-  // Callers pass '' for what is absent, which is too common to pay for an exception.
+  // Callers often pass '' for an absent value, and the exception of JSON.parse is slow.
   if (text === '') return undefined;
   try {
     const value: unknown = JSON.parse(text);
