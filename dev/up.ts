@@ -9,6 +9,7 @@ import { emulatedClouds } from './emulators/clouds.ts';
 import type { Accepts } from './emulators/frrk8s/daemon-set.ts';
 import { startCloud } from './controlplane/cloud-controller.ts';
 import { type ControlPlane, startControlPlane } from './controlplane/controlplane.ts';
+import { isolateProcess } from './controlplane/environment.ts';
 import {
   projectPath,
   type Services,
@@ -50,6 +51,8 @@ async function main(): Promise<number> {
 }
 
 async function up(settings: Settings, started: { stop(): Promise<void> }[]): Promise<number> {
+  const hasEmulator = settings.aws !== '' || settings.cloud !== '';
+  isolateProcess(hasEmulator ? ['settings'] : ['settings', 'clouds']);
   say('starting etcd, kube-apiserver and nats-server');
   const kinds = { crd: settings.crd, platform: 'all', cloud: true } as const;
   const plane = await startControlPlane({
@@ -69,7 +72,6 @@ async function up(settings: Settings, started: { stop(): Promise<void> }[]): Pro
     settings.aws === 'emulator' ? await startAws(plane, settings) : await other?.(plane.folder);
   if (aws !== undefined) started.push(aws);
   accepts = aws?.accepts ?? accepts;
-  const awsEnv = aws?.env ?? awsEnvironment(process.env);
   const env = { ...environmentOf(plane), ...aws?.env };
   if (settings.before !== '') {
     const status = await runCommand('BEFORE', settings.before, env);
@@ -84,7 +86,10 @@ async function up(settings: Settings, started: { stop(): Promise<void> }[]): Pro
     if (settings.way !== 'pools') await createTenants(plane.api, settings.way);
   }
   say('starting the components');
-  const services = await startServices({ ...servicesOptions(settings, plane), awsEnv });
+  const services = await startServices({
+    ...servicesOptions(settings, plane),
+    awsEnv: aws?.env ?? {},
+  });
   started.push(services);
   await services.ready(readyMs, say);
   // Without the chart's policy, the built-in controller would erase the annotation of the pool.
@@ -125,10 +130,6 @@ function printRefusals(plane: ControlPlane): { count(): number; stop(): Promise<
   };
   return { count, stop };
 }
-
-/** The variables for the clouds, which only aws-sync gets. */
-const awsEnvironment = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
-  Object.fromEntries(Object.entries(env).filter(([name]) => /^(AWS|AZURE|GOOGLE)_/.test(name)));
 
 /** An emulated AWS with a Route Server, endpoints in three zones and three instances. */
 async function startAws(plane: ControlPlane, { play }: Settings) {

@@ -1,10 +1,10 @@
 /** What holds for every test. `.mocharc.json` loads the root hooks; test files import the rest. */
 import assert from 'node:assert/strict';
 import type { Context, RootHookObject } from 'mocha';
+import { isolateProcess } from '../dev/controlplane/environment.ts';
 import { takeAllRefusals } from '../dev/controlplane/refusals.ts';
 
-// Without credentials, the SDK of AWS would ask the metadata address of the machine.
-process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
+isolateProcess();
 
 type Body = (this: Context) => unknown;
 

@@ -3,6 +3,7 @@
  * last line is `N passed, N failed`.
  */
 import { join } from 'node:path';
+import { isolateProcess } from '../dev/controlplane/environment.ts';
 import { repository } from '../dev/controlplane/go-module.ts';
 import { machineObstacle } from '../dev/controlplane/machine.ts';
 import { findTools, toolsOfUse, usePinnedTools } from '../dev/controlplane/tools.ts';
@@ -21,6 +22,7 @@ import {
 } from './runner/result.ts';
 
 process.chdir(repository);
+isolateProcess();
 // The tests start hundreds of processes, which spend half of their start compiling the same files.
 process.env['NODE_COMPILE_CACHE'] ??= join(repository, 'node_modules', '.cache', 'node');
 const [name = 'test', ...named] = process.argv.slice(2);

@@ -1,8 +1,11 @@
 /** `make pictures`: screenshots of `sluice ui` for the README, on a real control plane. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser } from 'playwright-core';
+import { isolateProcess } from '../dev/controlplane/environment.ts';
 import { openBrowser, openPage } from '../dev/ui/browser.ts';
 import { assignAddresses, openSite, routeNetworks, type Site } from '../dev/ui/site.ts';
+
+isolateProcess();
 
 /** Nodes fail and come back, and in the end a pool is too small: seconds, node, whether ready. */
 const incidents = [

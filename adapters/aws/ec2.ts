@@ -107,7 +107,6 @@ const sources = [
   ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'],
   ['AWS_CONTAINER_CREDENTIALS_FULL_URI'],
   ['AWS_CONTAINER_CREDENTIALS_RELATIVE_URI'],
-  ['AWS_CONFIG_FILE'],
   ['AWS_PROFILE'],
 ] as const;
 
@@ -116,5 +115,5 @@ const sources = [
  * expected here. The file of a mounted Secret may appear later.
  */
 export const hasCredentials = (env: Readonly<Record<string, string | undefined>>): boolean =>
-  existsSync(env['AWS_SHARED_CREDENTIALS_FILE'] ?? '') ||
+  ['AWS_SHARED_CREDENTIALS_FILE', 'AWS_CONFIG_FILE'].some((name) => existsSync(env[name] ?? '')) ||
   sources.some((names) => names.every((name) => (env[name] ?? '') !== ''));

@@ -97,8 +97,7 @@ function startProcess(spec: ChildSpec, unexpected: (how: string) => void): Runni
   const log = openSync(spec.logFile, 'a');
   // In its own process group, Ctrl-C does not reach it: this process stops it.
   const process_ = spawn(spec.command, spec.args, {
-    // Without credentials, the SDK of AWS would ask the metadata address of the machine.
-    env: { ...process.env, AWS_EC2_METADATA_DISABLED: 'true', ...spec.env, ...childMark },
+    env: { ...process.env, ...spec.env, ...childMark },
     stdio: ['ignore', log, log],
     detached: true,
   });

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openAws } from '../emulators/aws/open.ts';
 import { type ControlPlane, startControlPlane } from '../controlplane/controlplane.ts';
+import { isolateProcess } from '../controlplane/environment.ts';
 import { repository } from '../controlplane/go-module.ts';
 import { freePort } from '../controlplane/port.ts';
 import { takeAllRefusals } from '../controlplane/refusals.ts';
@@ -21,6 +22,7 @@ const keeps = process.env['KEEP'] === '1';
 let interrupted = 130;
 process.on('SIGINT', () => void end(interrupted));
 process.chdir(repository);
+isolateProcess();
 try {
   await end(await demo());
 } catch (error) {

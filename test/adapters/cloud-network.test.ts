@@ -12,6 +12,7 @@ import { openClock } from '../../adapters/clock.ts';
 import type { OpenCloud } from '../../adapters/cloud/by-place.ts';
 import { openGcpCloud } from '../../adapters/gcp/cloud.ts';
 import { azureKey, gcpKey } from '../../core/events/clouds.ts';
+import { NO_HOME } from '../../dev/controlplane/environment.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { PLACE as AZURE } from '../../dev/emulators/azure/azure.ts';
 import { openAzure } from '../../dev/emulators/azure/open.ts';
@@ -82,7 +83,11 @@ for (const subject of subjects)
     beforeEach(async () => {
       folder = temporaryFolder();
       [served, proxy] = await Promise.all([subject.serve(folder), openProxy()]);
-      process.env = { AWS_CA_BUNDLE: authority(), AWS_EC2_METADATA_DISABLED: 'true' };
+      process.env = {
+        AWS_CA_BUNDLE: authority(),
+        AWS_EC2_METADATA_DISABLED: 'true',
+        HOME: NO_HOME,
+      };
       cloud = subject.open(served.env);
       ports.length = 0;
       subscribe('net.client.socket', note);

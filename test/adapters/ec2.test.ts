@@ -226,8 +226,6 @@ async function withEnvironment(
   body: () => Promise<void>,
 ): Promise<void> {
   const before = { ...process.env };
-  for (const name of Object.keys(process.env))
-    if (name.startsWith('AWS_')) delete process.env[name];
   Object.assign(process.env, variables);
   try {
     await body();

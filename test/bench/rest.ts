@@ -6,10 +6,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { bundle, openInstalled } from '../chart/installed.ts';
 import { Cluster } from '../../dev/cluster/cluster.ts';
 import { assignable } from '../../dev/cluster/objects.ts';
+import { isolateProcess } from '../../dev/controlplane/environment.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { count } from '../e2e/settings.ts';
 import { costOf } from './measure.ts';
 
+isolateProcess();
 const seconds = count('SECONDS', 30, 1, 86_400);
 const MANY = 20;
 

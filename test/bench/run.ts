@@ -3,6 +3,7 @@
  * missed. PART= chooses the parts, and AGAIN=1 also repeats those that have passed.
  * BASE= names a commit to compare with, in PAIRS= pairs of runs.
  */
+import { isolateProcess } from '../../dev/controlplane/environment.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { findTools, serverTools } from '../../dev/controlplane/tools.ts';
 import { versionsLine } from '../../dev/controlplane/versions.ts';
@@ -21,6 +22,7 @@ import { isMissed, type Row } from './row.ts';
 const MIN_PAIRS = 3;
 const MAX_PAIRS = 50;
 
+isolateProcess();
 const { PART = '', AGAIN = '', BASE = '', PAIRS = '' } = process.env;
 const chosen = partsFor(PART);
 if (chosen.length === 0)

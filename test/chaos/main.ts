@@ -2,11 +2,13 @@
  * `make chaos`: ROUNDS= how many; SEED= another schedule; KIND= only kinds whose name starts with
  * this. Prints a line per round, then a table. Exit 1 after a violation.
  */
+import { isolateProcess } from '../../dev/controlplane/environment.ts';
 import { scheduleOf } from './kinds.ts';
 import { playRound, type Result } from './round.ts';
 import { Site } from './site.ts';
 import { lineOf, tableOf } from './table.ts';
 
+isolateProcess();
 const { seed, plan } = scheduleOf(process.env);
 const results: Result[] = [];
 let site: Site | undefined;

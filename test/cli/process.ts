@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import type { NatsLog } from '../../adapters/nats/log.ts';
 import type { CopyStatus } from '../../adapters/nats/services.ts';
 import type { ServiceName } from '../../core/events/event.ts';
+import { NO_HOME } from '../../dev/controlplane/environment.ts';
+import { sluiceProgram } from '../../dev/controlplane/services.ts';
 import { copy } from './stage.ts';
-
-const program = new URL('../../cli/sluice.ts', import.meta.url).pathname;
 
 export interface Ran {
   readonly code: number | null;
@@ -16,7 +16,8 @@ export interface Ran {
 
 export function start(args: readonly string[], env: NodeJS.ProcessEnv): ChildProcess {
   const { PATH, NODE_COMPILE_CACHE } = process.env;
-  return spawn(process.execPath, [program, ...args], { env: { PATH, NODE_COMPILE_CACHE, ...env } });
+  const all = { PATH, NODE_COMPILE_CACHE, HOME: NO_HOME, ...env };
+  return spawn(process.execPath, [sluiceProgram, ...args], { env: all });
 }
 
 export async function finish(child: ChildProcess): Promise<Ran> {

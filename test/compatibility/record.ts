@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { streamName } from '../../adapters/nats/streams.ts';
 import { serviceNames } from '../../core/events/event.ts';
+import { isolateProcess } from '../../dev/controlplane/environment.ts';
 import { ask, headersAt, stateOf } from '../../dev/controlplane/nats-by-hand.ts';
 import { finish } from '../cli/process.ts';
 import { exportedBy, withScenario } from './scenario.ts';
@@ -17,6 +18,8 @@ import {
   sorted,
   type StoredMessage,
 } from './surface.ts';
+
+isolateProcess();
 
 /** From the history, because the other streams keep only the last events of a subject. */
 async function* messagesAt(url: string): AsyncGenerator<StoredMessage> {

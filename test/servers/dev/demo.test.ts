@@ -1,5 +1,6 @@
 /** The demo without optional packages. */
 import assert from 'node:assert/strict';
+import { openForeignUser } from '../../foreign-user.ts';
 import { play } from './demo-play.ts';
 
 /** As the README promises: a few lines for each step. */
@@ -36,7 +37,9 @@ describe('the demo without OVN and FRR', function () {
   this.timeout(600_000);
 
   it('says what it leaves out, and with KEEP=1 runs until Ctrl-C', async () => {
-    const out = await play({ FRR: 'off', OVN: 'off', KEEP: '1' });
+    await using user = await openForeignUser();
+    const out = await play({ ...user.env, FRR: 'off', OVN: 'off', KEEP: '1' });
+    assert.deepEqual(user.requests, []);
     assert.match(out, /Left out: OVN=off\./);
     assert.match(out, /The routers: simulated frr-k8s and FRR \(FRR=off\)/);
     assert.doesNotMatch(out, /conflict|own address|\.cudnbgp/i);
