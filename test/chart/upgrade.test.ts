@@ -34,6 +34,7 @@ const releases = [
   'dbc25c0',
   '7f9ff4d',
   '22a8335',
+  '179860f',
 ] as const;
 
 const admission = '/apis/admissionregistration.k8s.io/v1';
@@ -210,6 +211,7 @@ describe('an upgrade of the chart', function () {
     ['dbc25c0', 1],
     ['7f9ff4d', 1],
     ['22a8335', 1],
+    ['179860f', 1],
   ] as const)
     it(`from ${commit} keeps the streams, and sre can tail (${replicas} NATS)`, async () => {
       const values = asArgs({ 'nats.replicas': replicas });

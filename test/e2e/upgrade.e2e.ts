@@ -18,6 +18,7 @@ const upgrades = [
   ['dbc25c0', '--reset-then-reuse-values'],
   ['7f9ff4d', '--reset-then-reuse-values'],
   ['22a8335', '--reset-then-reuse-values'],
+  ['179860f', '--reset-then-reuse-values'],
 ] as const;
 
 const eventsOf = async (cluster: Cluster): Promise<string[]> =>

@@ -2,7 +2,7 @@
 apiVersion: operators.coreos.com/v1alpha1
 kind: ClusterServiceVersion
 metadata:
-  name: sluice.v0.8.0
+  name: sluice.v0.9.0
   labels:
     operatorframework.io/os.linux: supported
   annotations:
@@ -12,7 +12,10 @@ metadata:
           "apiVersion": "networking.openshift.io/v1beta1",
           "kind": "BGPCloudConfiguration",
           "metadata": {
-            "name": "cluster"
+            "name": "cluster",
+            "annotations": {
+              "sluice.dev/hold-time": "90s"
+            }
           },
           "spec": {
             "platform": "Manual",
@@ -76,7 +79,8 @@ metadata:
             },
             "bgp": {
               "localASN": 65001,
-              "livenessDetection": "bfd"
+              "livenessDetection": "bfd",
+              "holdTime": "90s"
             },
             "aws": {
               "region": "us-east-1",
@@ -104,8 +108,8 @@ metadata:
       ]
     capabilities: Seamless Upgrades
     categories: Networking
-    containerImage: sluice:0.8.0
-    olm.skipRange: <0.8.0
+    containerImage: sluice:0.9.0
+    olm.skipRange: <0.9.0
     operatorframework.io/suggested-namespace: sluice
 spec:
   displayName: Sluice
@@ -124,8 +128,8 @@ spec:
 
     In `spec.config.env` of the Subscription, set `NATS_URL` to the address of NATS, and on
     OpenShift set `SLUICE_TAKE_OVER` to `assist`. The Helm chart of Sluice includes NATS.
-  version: 0.8.0
-  replaces: sluice.v0.7.0
+  version: 0.9.0
+  replaces: sluice.v0.8.0
   maturity: alpha
   minKubeVersion: 1.31.0
   keywords:
@@ -174,7 +178,7 @@ spec:
       kind: EgressIP
   relatedImages:
     - name: sluice
-      image: sluice:0.8.0
+      image: sluice:0.9.0
   install:
     strategy: deployment
     spec:
@@ -205,7 +209,7 @@ spec:
                   app.kubernetes.io/managed-by: olm
                   app.kubernetes.io/name: sluice
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.8.0
+                  app.kubernetes.io/version: 0.9.0
                 annotations:
                   kubectl.kubernetes.io/default-container: assigner
                   sluice.dev/config: 04965c8bad0568c5
@@ -266,7 +270,7 @@ spec:
                       value: "4"
                 containers:
                   - name: assigner
-                    image: sluice:0.8.0
+                    image: sluice:0.9.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -371,7 +375,7 @@ spec:
                   app.kubernetes.io/managed-by: olm
                   app.kubernetes.io/name: sluice
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.8.0
+                  app.kubernetes.io/version: 0.9.0
                 annotations:
                   kubectl.kubernetes.io/default-container: aws-sync
                   sluice.dev/config: 04965c8bad0568c5
@@ -432,7 +436,7 @@ spec:
                       value: "4"
                 containers:
                   - name: aws-sync
-                    image: sluice:0.8.0
+                    image: sluice:0.9.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -536,7 +540,7 @@ spec:
                   app.kubernetes.io/managed-by: olm
                   app.kubernetes.io/name: sluice
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.8.0
+                  app.kubernetes.io/version: 0.9.0
                 annotations:
                   kubectl.kubernetes.io/default-container: bgp
                   sluice.dev/config: 04965c8bad0568c5
@@ -597,7 +601,7 @@ spec:
                       value: "4"
                 containers:
                   - name: bgp
-                    image: sluice:0.8.0
+                    image: sluice:0.9.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -701,7 +705,7 @@ spec:
                   app.kubernetes.io/managed-by: olm
                   app.kubernetes.io/name: sluice
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.8.0
+                  app.kubernetes.io/version: 0.9.0
                 annotations:
                   kubectl.kubernetes.io/default-container: publisher
                   sluice.dev/config: 04965c8bad0568c5
@@ -762,7 +766,7 @@ spec:
                       value: "4"
                 containers:
                   - name: publisher
-                    image: sluice:0.8.0
+                    image: sluice:0.9.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -875,7 +879,7 @@ spec:
                   app.kubernetes.io/managed-by: olm
                   app.kubernetes.io/name: sluice
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.8.0
+                  app.kubernetes.io/version: 0.9.0
                 annotations:
                   kubectl.kubernetes.io/default-container: watcher
                   sluice.dev/config: 04965c8bad0568c5
@@ -936,7 +940,7 @@ spec:
                       value: "4"
                 containers:
                   - name: watcher
-                    image: sluice:0.8.0
+                    image: sluice:0.9.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
