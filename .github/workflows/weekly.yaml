@@ -67,7 +67,7 @@ jobs:
           go-version-file: tools/kube-apiserver/go.mod
           cache: false
       - run: .ci/run
-      - run: sh tools/debian.sh ovn-central ovn-host openvswitch-switch ethtool chromium python3-pip docker-registry
+      - run: sh tools/debian.sh ovn-central ovn-host openvswitch-switch bird2 ethtool chromium python3-pip docker-registry
         if: ${{ !cancelled() }}
       - run: make test-scheduled
         if: ${{ !cancelled() }}

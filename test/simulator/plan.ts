@@ -17,6 +17,7 @@ import { type RolloutStep, rolloutsOf } from './rollouts/steps.ts';
 import { conflictingWritesOf, type Sequence, sequenceOf } from './routing/sequences.ts';
 import { type RoutingStep, routingWorkload } from './routing/workload.ts';
 import { type Layout, type TwinFault, twinsOf } from './twins/scenario.ts';
+import type { Waits } from './routing/damping.ts';
 import { type WorkloadStep, workloadSteps } from './workload.ts';
 
 /** The cluster that a seed begins with. */
@@ -45,6 +46,8 @@ export interface Shape {
   readonly hasIPv6?: boolean;
   /** They also route a Layer3 network. */
   readonly hasLayer3?: boolean;
+  /** By address, the neighbors that refuse a router for a while after an error. */
+  readonly waits?: Readonly<Record<string, Waits>>;
   /** Each process runs on a node, and the cluster has a twin without Sluice. */
   readonly twins?: Layout;
 }

@@ -3,16 +3,21 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ControlPlane, startControlPlane } from '../../controlplane/controlplane.ts';
 import { FRR_NAMESPACE } from '../../emulators/frrk8s/objects.ts';
+import type { Box } from '../box.ts';
+import { newBird } from './bird.ts';
 import { applyFrrCrds, type FrrCrdShape } from './crds.ts';
 import type { Ground } from './ground.ts';
+import type { Neighbor, NeighborOptions, NeighborSpec } from './neighbor.ts';
 import { type NodeSpec, type RouterNode, startRouterNode } from './router-node.ts';
 import { Sessions } from './sessions.ts';
 import { newUpstream, type Upstream, type UpstreamSpec } from './upstream.ts';
-import { joinBridges } from './wire.ts';
+import { joinBridges, startSwitch } from './wire.ts';
 
 export interface RigNode extends NodeSpec {
   readonly upstreams: readonly UpstreamSpec[];
-  /** The node whose /24 and upstreams this one shares. Neither of the two can `reboot`. */
+  /** Further neighbors, which run BIRD. */
+  readonly birds?: readonly NeighborSpec[];
+  /** The node whose /24 and neighbors this one shares, through a switch. */
   readonly guestOf?: string;
 }
 
@@ -59,11 +64,16 @@ export interface Rig {
   readonly plane: ControlPlane;
   readonly nodes: readonly RouterNode[];
   readonly upstreams: readonly Upstream[];
+  /** The upstreams, and those with BIRD. */
+  readonly neighbors: readonly Neighbor[];
   readonly sessions: Sessions;
   /** Throw if there is none of that name. */
   node(name: string): RouterNode;
   upstream(name: string): Upstream;
-  /** Replaces the node's FRR and frr-k8s with new ones. Its upstreams lose their link meanwhile. */
+  /** Ends the node's FRR and frr-k8s, and any neighbors that it has alone. No object changes. */
+  powerOff(name: string): Promise<void>;
+  /** Starts them anew, with a Ready node and pod. */
+  powerOn(name: string): Promise<void>;
   reboot(name: string): Promise<void>;
   /** Stops everything except a given control plane. */
   stop(): Promise<void>;
@@ -76,77 +86,83 @@ export async function startRig(ground: Ground, options: RigOptions = {}): Promis
   const sessions = new Sessions(plane, namespace);
   const nodes: RouterNode[] = [];
   const upstreams: Upstream[] = [];
+  const neighbors: Neighbor[] = [];
+  /** By the node whose link it is. */
+  const switches = new Map<string, Box>();
   const parts = byName(nodes, upstreams);
   const stop = async (): Promise<void> => {
     sessions.stop();
-    await Promise.all([...upstreams, ...nodes].map((part) => part.stop()));
+    await Promise.all([...neighbors, ...nodes, ...switches.values()].map((part) => part.stop()));
     if (options.plane === undefined) await plane.stop();
   };
-  try {
-    await applyFrrCrds(plane.api, ground.source, options.crd ?? 'mended', namespace);
-    await sessions.start();
-    await Promise.all(
-      specs.map(async (spec) => {
-        const node = await startRouterNode(ground, plane, spec, { pollMs, namespace });
-        nodes.push(node);
-        const guests = specs.filter(({ guestOf }) => guestOf === spec.name);
-        const own = spec.upstreams.map((up) =>
-          upstreamOf(ground, plane, () => parts.node(spec.name), guests, up),
-        );
-        upstreams.push(...own);
-        await Promise.all(own.map((upstream) => upstream.start()));
-      }),
-    );
-    for (const { name, guestOf } of specs)
-      if (guestOf) await joinBridges(parts.node(guestOf).box, parts.node(name).box);
-  } catch (error) {
-    await stop();
-    throw error;
-  }
-  // They are in the order in which they started.
-  const order = specs.flatMap(({ name, upstreams: own }) => [name, ...own.map((up) => up.name)]);
-  for (const started of [nodes, upstreams])
-    started.sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name));
-  const reboot = async (name: string): Promise<void> => {
-    const node = parts.node(name);
-    const own = specs
-      .flatMap((spec) => (spec.name === name ? spec.upstreams : []))
-      .map((spec) => parts.upstream(spec.name));
-    await Promise.all(own.map((upstream) => upstream.kill()));
-    await node.stop();
-    await node.setPodReady(false);
-    rmSync(node.box.folder, { recursive: true });
-    nodes[nodes.indexOf(node)] = await startRouterNode(ground, plane, node, { pollMs, namespace });
-    await Promise.all(own.map((upstream) => upstream.start()));
+  const switchOf = ({ name, guestOf = name }: RigNode): Box | undefined => switches.get(guestOf);
+  const boot = async (spec: RigNode): Promise<void> => {
+    const node = await startRouterNode(ground, plane, spec, { pollMs, namespace });
+    nodes[specs.indexOf(spec)] = node;
+    const shared = switchOf(spec);
+    if (shared !== undefined) await joinBridges(shared, node.box);
   };
-  return { plane, nodes, upstreams, sessions, stop, reboot, ...parts };
-}
-
-function upstreamOf(
-  ground: Ground,
-  plane: ControlPlane,
-  node: () => RouterNode,
-  guests: readonly NodeSpec[],
-  spec: UpstreamSpec,
-): Upstream {
-  return newUpstream(ground, spec, {
-    folder: join(plane.folder, 'boxes', spec.name),
-    node: () => node().box,
-    nodeAddresses: [node(), ...guests].map(({ address }) => address),
+  const optionsOf = (host: RigNode, { name }: NeighborSpec): NeighborOptions => ({
+    folder: join(plane.folder, 'boxes', name),
+    link: () => switchOf(host) ?? parts.node(host.name).box,
+    nodeAddresses: specs
+      .filter((spec) => spec === host || spec.guestOf === host.name)
+      .map(({ address }) => address),
     asn: remoteAsn,
     nodeAsn: localAsn,
     network: offered,
   });
+  try {
+    await applyFrrCrds(plane.api, ground.source, options.crd ?? 'mended', namespace);
+    await sessions.start();
+    for (const host of new Set(specs.flatMap(({ guestOf }) => guestOf ?? [])))
+      switches.set(host, await startSwitch(ground, join(plane.folder, 'boxes', `switch-${host}`)));
+    await Promise.all(specs.map(boot));
+    for (const spec of specs) {
+      const own = spec.upstreams.map((one) => newUpstream(ground, one, optionsOf(spec, one)));
+      const birds = spec.birds?.map((one) => newBird(ground, one, optionsOf(spec, one))) ?? [];
+      upstreams.push(...own);
+      neighbors.push(...own, ...birds);
+    }
+    await Promise.all(neighbors.map((neighbor) => neighbor.start()));
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+  const specOf = (name: string): RigNode => named(specs, name);
+  /** Without a switch, the cables of the neighbors end in the node. */
+  const pluggedInto = (spec: RigNode): readonly Neighbor[] =>
+    switchOf(spec) === undefined
+      ? neighbors.filter(({ nodeAddresses }) => nodeAddresses.includes(spec.address))
+      : [];
+  const powerOff = async (name: string): Promise<void> => {
+    const node = parts.node(name);
+    await Promise.all(pluggedInto(specOf(name)).map((neighbor) => neighbor.kill()));
+    // A machine without power closes no connection.
+    await switchOf(specOf(name))?.run('wire', 'ip', 'link', 'delete', `v-${name}`);
+    await node.stop();
+  };
+  const powerOn = async (name: string): Promise<void> => {
+    const node = parts.node(name);
+    await node.setPodReady(false);
+    rmSync(node.box.folder, { recursive: true });
+    await boot(specOf(name));
+    await Promise.all(pluggedInto(specOf(name)).map((neighbor) => neighbor.start()));
+  };
+  const reboot = (name: string): Promise<void> => powerOff(name).then(() => powerOn(name));
+  const power = { powerOff, powerOn, reboot };
+  return { plane, nodes, upstreams, neighbors, sessions, stop, ...power, ...parts };
+}
+
+function named<T extends { readonly name: string }>(all: readonly T[], name: string): T {
+  const found = all.find((part) => part.name === name);
+  if (found === undefined) throw new Error(`there is no ${name} in this rig`);
+  return found;
 }
 
 function byName(
   nodes: readonly RouterNode[],
   upstreams: readonly Upstream[],
 ): Pick<Rig, 'node' | 'upstream'> {
-  const named = <T extends { readonly name: string }>(all: readonly T[], name: string): T => {
-    const found = all.find((part) => part.name === name);
-    if (found === undefined) throw new Error(`there is no ${name} in this rig`);
-    return found;
-  };
   return { node: (name) => named(nodes, name), upstream: (name) => named(upstreams, name) };
 }

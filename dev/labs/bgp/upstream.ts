@@ -1,16 +1,11 @@
 /** A router that the nodes speak BGP with: passive as a Route Server endpoint of AWS is. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Box } from '../box.ts';
 import { startFrrBox } from './frr-box.ts';
 import type { Ground } from './ground.ts';
-import { hasRoute, nextHops } from './kernel-routes.ts';
-import { plugIn } from './wire.ts';
+import { type Neighbor, type NeighborOptions, type NeighborSpec, newNeighbor } from './neighbor.ts';
 
-export interface UpstreamSpec {
-  readonly name: string;
-  /** In the /24 of its node. */
-  readonly address: string;
+export interface UpstreamSpec extends NeighborSpec {
   /** The hold time that it offers; default 9. */
   readonly holdSeconds?: number;
   /** Whether its nodes may have any ASN but its own; by default it expects that of the rig. */
@@ -30,8 +25,7 @@ export interface UpstreamSession {
   readonly nodeAsn: number;
 }
 
-export interface Upstream extends UpstreamSpec {
-  readonly nodeAddresses: readonly string[];
+export interface Upstream extends Neighbor {
   /** Its session with the node of that address; by default with the first. */
   session(nodeAddress?: string): Promise<UpstreamSession>;
   /** The `state` of its first session. */
@@ -40,58 +34,30 @@ export interface Upstream extends UpstreamSpec {
   connections(): Promise<number>;
   /** Sets the password for one node, until it is started anew. */
   setPassword(nodeAddress: string, password: string): Promise<void>;
-  /** Runs lines of a shell in its network. */
-  shell(...lines: readonly string[]): Promise<void>;
   /** `show bgp summary`, as a person at the router sees it. */
   summary(): Promise<string>;
   /** The prefixes learned from the node that are in the kernel's table, sorted. */
   routes(): Promise<string[]>;
-  /** Whether its kernel has the prefix. This is cheap enough to be asked many times a second. */
-  hasRoute(prefix: string): boolean;
-  /** The addresses to which its kernel sends the prefix. */
-  nextHops(prefix: string): readonly string[];
-  /** Ends it and all its state, as when the service replaces it: its connections are closed. */
-  kill(): Promise<void>;
-  /** Starts it anew, with the same address. */
-  start(): Promise<void>;
-  stop(): Promise<void>;
-}
-
-export interface UpstreamOptions {
-  readonly folder: string;
-  /** The node that it is connected to. */
-  readonly node: () => Box;
-  /** The addresses of that node and of its guests. */
-  readonly nodeAddresses: readonly string[];
-  readonly asn: number;
-  readonly nodeAsn: number;
-  /** The network that it advertises to the nodes. */
-  readonly network: string;
 }
 
 /** An upstream that is not started yet. */
 export function newUpstream(
   ground: Ground,
   spec: UpstreamSpec,
-  options: UpstreamOptions,
+  options: NeighborOptions,
 ): Upstream {
   const { folder, nodeAddresses } = options;
-  const cable = `v-${spec.name}`;
-  let box: Box | undefined;
-  const show = async (command: string): Promise<string> => {
-    if (box === undefined) throw new Error(`${spec.name} is switched off`);
-    return await box.run('network', 'vtysh', '-c', command);
-  };
+  const neighbor = newNeighbor(spec, options, () => {
+    const etc = join(folder, 'etc');
+    mkdirSync(etc, { recursive: true });
+    writeFileSync(join(etc, 'frr.conf'), configuration(spec, options));
+    return startFrrBox(ground, { name: spec.name, folder });
+  });
+  const show = (command: string): Promise<string> => neighbor.run('vtysh', '-c', command);
   const session = async (address = nodeAddresses[0] ?? ''): Promise<UpstreamSession> =>
     sessionOf(JSON.parse(await show('show bgp neighbors json'))[address]);
-  const off = async (): Promise<void> => {
-    const running = box;
-    box = undefined;
-    await running?.stop();
-  };
   return {
-    ...spec,
-    nodeAddresses,
+    ...neighbor,
     session,
     sessionState: async () => (await session()).state,
     connections: async () => (await session()).connections,
@@ -99,27 +65,12 @@ export function newUpstream(
       const line = `neighbor ${nodeAddress} password ${password}`;
       await show(`configure terminal\nrouter bgp ${options.asn}\n${line}`);
     },
-    shell: async (...lines) => {
-      if (box === undefined) throw new Error(`${spec.name} is switched off`);
-      await box.run('network', 'sh', '-ec', lines.join('\n'));
-    },
     summary: () => show('show bgp summary'),
     routes: async () => installed(JSON.parse(await show('show ip route bgp json'))),
-    hasRoute: (prefix) => box !== undefined && hasRoute(box, prefix),
-    nextHops: (prefix) => (box === undefined ? [] : nextHops(box, prefix)),
-    kill: off,
-    stop: off,
-    async start() {
-      const etc = join(folder, 'etc');
-      mkdirSync(etc, { recursive: true });
-      writeFileSync(join(etc, 'frr.conf'), configuration(spec, options));
-      box = await startFrrBox(ground, { name: spec.name, folder });
-      await plugIn({ cable, node: options.node(), box, address: spec.address });
-    },
   };
 }
 
-interface Neighbor {
+interface ShownNeighbor {
   readonly bgpState: string;
   readonly connectionsEstablished: number;
   readonly bgpTimerHoldTimeMsecs: number;
@@ -127,7 +78,7 @@ interface Neighbor {
   readonly peerBfdInfo?: { readonly status: string };
 }
 
-const sessionOf = (neighbor: Neighbor | undefined): UpstreamSession => ({
+const sessionOf = (neighbor: ShownNeighbor | undefined): UpstreamSession => ({
   state: neighbor?.bgpState ?? 'none',
   bfdState: neighbor?.peerBfdInfo?.status ?? 'none',
   connections: neighbor?.connectionsEstablished ?? 0,
@@ -142,7 +93,7 @@ const installed = (routes: Routes): string[] =>
     .filter((prefix) => routes[prefix]?.some((route) => route.installed === true))
     .sort();
 
-function configuration(spec: UpstreamSpec, options: UpstreamOptions): string {
+function configuration(spec: UpstreamSpec, options: NeighborOptions): string {
   const { nodeAddresses, asn, nodeAsn, network } = options;
   const { holdSeconds = 9 } = spec;
   const lines = [

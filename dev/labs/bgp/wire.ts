@@ -1,5 +1,7 @@
 /** The network between boxes: upstreams are connected to a bridge, eth0 of their node. */
-import type { Box } from '../box.ts';
+import { join } from 'node:path';
+import { type Box, startBox } from '../box.ts';
+import type { Entrance } from '../namespaces.ts';
 
 /** Gives a node its eth0 with an address. */
 export async function newBridge(node: Box, address: string): Promise<void> {
@@ -32,7 +34,15 @@ export async function plugIn(plug: Plug): Promise<void> {
   await box.run('network', 'sh', '-ec', own.join('\n'));
 }
 
-/** Connects the bridges of two nodes, so that the guest reaches the upstreams of the host. */
+/** A box with only a bridge, for a link that outlasts each of its nodes. */
+export async function startSwitch(ground: Entrance, folder: string): Promise<Box> {
+  const script = [join(import.meta.dirname, 'plain.sh')] as const;
+  const box = await startBox(ground, { name: 'switch', folder, script });
+  await box.run('network', 'ip', 'link', 'add', 'eth0', 'up', 'type', 'bridge');
+  return box;
+}
+
+/** Connects the bridge of a node to that of a switch. */
 export async function joinBridges(host: Box, guest: Box): Promise<void> {
   const cable: string = `v-${guest.name}`;
   const lay: readonly string[] = [

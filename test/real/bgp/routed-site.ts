@@ -40,6 +40,13 @@ export const inOneGroup: readonly RigNode[] = [
   { name: 'worker-2', labels: inZoneA, address: '10.0.1.11', upstreams: [], guestOf: 'worker-1' },
 ];
 
+/** As `inOneGroup`, but the second neighbor runs BIRD. */
+export const besideBird: readonly RigNode[] = inOneGroup.map((node) => ({
+  ...node,
+  upstreams: node.upstreams.slice(0, 1),
+  birds: node.upstreams.slice(1),
+}));
+
 /** Settings of `spec.bgp`, and the ASNs of the neighbors. */
 interface Edit {
   readonly [setting: string]: unknown;
@@ -114,9 +121,9 @@ export class RoutedSite {
   /** Applies the first config with these changes. */
   async edit({ remoteASN = remoteAsn, remoteASNs = {}, ...more }: Edit = {}) {
     const hosts = this.#nodes.filter(({ guestOf }) => guestOf === undefined);
-    const availabilityZones = hosts.map(({ labels, upstreams }) => ({
+    const availabilityZones = hosts.map(({ labels, upstreams, birds = [] }) => ({
       nodeSelector: { 'topology.kubernetes.io/zone': labels['topology.kubernetes.io/zone'] },
-      neighbors: upstreams.map(({ address }) => ({
+      neighbors: [...upstreams, ...birds].map(({ address }) => ({
         address,
         remoteASN: remoteASNs[address] ?? remoteASN,
       })),

@@ -1,6 +1,6 @@
 /** Judges one prefix by the kernel's table of each neighbor. It asks neither Sluice nor frr-k8s. */
 import type { Rig } from '../../../dev/labs/bgp/rig.ts';
-import type { Upstream } from '../../../dev/labs/bgp/upstream.ts';
+import type { Neighbor } from '../../../dev/labs/bgp/neighbor.ts';
 
 const SAMPLE_MS: number = 50;
 /** A letter stands for a node, in the order of the rig. */
@@ -25,17 +25,17 @@ export class Tables {
 
   /** For each neighbor, the nodes to which its route leads: `ab`, `a`, `b` or ''. */
   byNeighbor(): readonly string[] {
-    return this.#rig.upstreams.map((upstream) => this.#lettersOf(upstream.nextHops(this.#prefix)));
+    return this.#rig.neighbors.map((upstream) => this.#lettersOf(upstream.nextHops(this.#prefix)));
   }
 
   /** The nodes to which the route of any neighbor leads. */
   joined(): string {
-    return this.#lettersOf(this.#rig.upstreams.flatMap((one) => one.nextHops(this.#prefix)));
+    return this.#lettersOf(this.#rig.neighbors.flatMap((one) => one.nextHops(this.#prefix)));
   }
 
   /** Whether the route of each neighbor leads to exactly those of its nodes that are named. */
   leadTo(letters: string): boolean {
-    return this.#rig.upstreams.every((upstream) => {
+    return this.#rig.neighbors.every((upstream) => {
       const own: string = this.#lettersOf(upstream.nodeAddresses);
       const expected: string = own
         .split('')
@@ -47,9 +47,9 @@ export class Tables {
 
   /** An outage is a time in which a neighbor of two nodes has no route, or no neighbor has one. */
   hasOutage(): boolean {
-    const { upstreams } = this.#rig;
-    const without: readonly Upstream[] = upstreams.filter((one) => !one.hasRoute(this.#prefix));
-    if (without.length === upstreams.length) return true;
+    const { neighbors } = this.#rig;
+    const without: readonly Neighbor[] = neighbors.filter((one) => !one.hasRoute(this.#prefix));
+    if (without.length === neighbors.length) return true;
     return without.some(({ nodeAddresses }) => nodeAddresses.length > 1);
   }
 

@@ -15,10 +15,14 @@ export const [FIRST = '', SECOND = ''] = neighborsOf('a');
 
 export type Racks = Awaited<ReturnType<typeof routedRacks>>;
 
-export async function routedRacks(routers: readonly string[], routing: Shape['routing'] = 'named') {
+export async function routedRacks(
+  routers: readonly string[],
+  routing: Shape['routing'] = 'named',
+  { waits = {}, bfd = false }: { waits?: Shape['waits']; bfd?: boolean } = {},
+) {
   const usual = planOf(FIRST_ROLLOUT_SEED + 3);
   const plain = { probing: 'off', hasLayer3: false, hasIPv6: false } as const;
-  const shape = { ...usual.shape, ...plain, routers, routing };
+  const shape = { ...usual.shape, ...plain, routers, routing, waits };
   playGlobals();
   const state = new Simulation({ ...usual, shape, steps: [] }, [], () => {});
   const administrator = administratorOf(state);
@@ -27,7 +31,7 @@ export async function routedRacks(routers: readonly string[], routing: Shape['ro
     ...zone,
     neighbors: neighborsOf(zone.name.slice(-1)),
   }));
-  const correct = { ...administrator.settings, zones, bfd: false };
+  const correct = { ...administrator.settings, zones, bfd };
   administrator.settings = correct;
   state.begin();
   await state.run(420_000);

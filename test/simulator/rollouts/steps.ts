@@ -3,7 +3,8 @@ import type { Draw } from '../draw.ts';
 import { constantShares } from '../faults.ts';
 import { nodeNames } from '../objects.ts';
 import type { Plan, Shape, Step } from '../plan.ts';
-import { zoneLetters, zoneOf } from '../routing/objects.ts';
+import { BIRD, OPENBGPD, type Waits } from '../routing/damping.ts';
+import { ipv6NeighborOf, neighborsOf, zoneLetters, zoneOf } from '../routing/objects.ts';
 import { BOOT_MS } from './fleet.ts';
 
 export const DRAIN_TAINT = 'example.com/maintenance';
@@ -59,6 +60,13 @@ function routersOf(draw: Draw): readonly string[] {
     .filter((_, index) => index < letters.length || draw.chance(0.4));
 }
 
+/** Each neighbor is BIRD, OpenBGPD or FRR. */
+function waitsOf(draw: Draw): Readonly<Record<string, Waits>> {
+  const addresses = zoneLetters.flatMap((one) => [...neighborsOf(one), ipv6NeighborOf(one)]);
+  const drawn = addresses.map((address) => [address, draw.one([BIRD, BIRD, OPENBGPD, undefined])]);
+  return Object.fromEntries(drawn.filter(([, waits]) => waits !== undefined));
+}
+
 /** Steps come in the same moment, within a reload, within a poll, and after everything. */
 const pauseMs = (draw: Draw): number =>
   draw.between(0, draw.one([2_000, 20_000, 120_000, 400_000]));
@@ -108,6 +116,8 @@ export function rolloutsOf(seed: number, usual: Shape, draw: Draw): Plan {
     probing: draw.chance(0.1) ? 'grpc' : 'off',
     hasIPv6: routing === 'named' && draw.chance(0.25),
     hasLayer3: draw.chance(0.25),
+    // This is every second dozen of the seeds, none of which is in a cloud.
+    waits: seed % 24 >= 12 ? waitsOf(draw) : {},
   };
   const chaosMs = (steps.at(-1)?.afterMs ?? 0) + 1;
   return { seed, shape, steps, chaosMs, shares: constantShares };

@@ -13,6 +13,7 @@ import {
 import type { ApiServer } from '../api-server.ts';
 import type { Draw } from '../draw.ts';
 import type { Job, Scheduler } from '../scheduler.ts';
+import { Damping, type View } from './damping.ts';
 import { frrPod, passwords, podName } from './objects.ts';
 import { metaOf, specOf, statusOf } from './truth.ts';
 
@@ -34,8 +35,11 @@ export class Frr {
   readonly speakers = new Map<string, Speaker>();
   /** Nodes without power. Kubernetes notices that only later. */
   readonly dead = new Set<string>();
+  /** On these nodes frr-k8s reports nothing, although its pod is Ready. */
+  readonly silent = new Set<string>();
   /** The truth: the neighbors have the prefixes of these sessions, whatever is reported. */
   established: readonly Session[] = [];
+  readonly damping: Damping;
   /** It is called when FRR may have reloaded, or a session may have changed. */
   onAdvance: (before: readonly Session[]) => void = () => undefined;
   readonly #server: ApiServer;
@@ -44,16 +48,17 @@ export class Frr {
   readonly #answers: (session: Session) => boolean;
   #wake: Job | undefined;
 
-  constructor(
-    server: ApiServer,
-    scheduler: Scheduler,
-    draw: Draw,
-    answers: (session: Session) => boolean,
-  ) {
+  constructor(server: ApiServer, scheduler: Scheduler, draw: Draw, view: View) {
     this.#server = server;
     this.#scheduler = scheduler;
     this.#delays = delaysOf(draw);
-    this.#answers = answers;
+    const isReachable = (session: Session): boolean =>
+      !this.dead.has(session.node) && view.isReachable(session);
+    this.damping = new Damping({ ...view, isReachable });
+    this.#answers = (session) =>
+      view.agrees(session) &&
+      view.isReachable(session) &&
+      !this.damping.refuses(session, scheduler.nowMs);
   }
 
   get pollMs(): number {
@@ -82,14 +87,18 @@ export class Frr {
     for (const [node, speaker] of this.speakers) {
       const { reports } = speaker;
       speaker.advance(nowMs);
-      if (speaker.reports !== reports) this.#report(node, speaker.reports);
+      if (speaker.reports !== reports && !this.silent.has(node))
+        this.#report(node, speaker.reports);
     }
     const speakers = [...this.speakers.values()];
     const before = this.established;
     this.established = speakers.flatMap(({ established }) => established);
+    const running = speakers.flatMap((speaker) => speaker.running);
+    this.damping.observe({ running, established: this.established }, nowMs);
     this.onAdvance(before);
     if (this.#wake !== undefined) this.#wake.cancelled = true;
-    const waitMs = Math.min(POLL_MS, ...speakers.map(({ wakeAtMs }) => wakeAtMs - nowMs));
+    const dueMs = [this.damping.nextEndMs(nowMs), ...speakers.map(({ wakeAtMs }) => wakeAtMs)];
+    const waitMs = Math.min(POLL_MS, Math.min(...dueMs) - nowMs);
     this.#wake = this.#scheduler.after(waitMs, undefined, BY, () => this.#advance());
   }
 

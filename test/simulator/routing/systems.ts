@@ -77,6 +77,8 @@ export class ExternalSystems {
   readonly otherMachines = new Map<string, OtherMachine>();
   /** Neighbours that do not answer; `node peer` for one side of a session alone. */
   readonly silentPeers = new Set<string>();
+  /** Each is `node peer`, of a neighbor that the config names. */
+  readonly cutLinks = new Set<string>();
   /** Nodes that get no session, even after the world has healed. */
   readonly firewalled = new Set<string>();
   /** By address, the neighbors that expect exactly one ASN of all nodes. */
@@ -115,20 +117,25 @@ export class ExternalSystems {
     const remoteAsn = String(
       this.other?.asn ?? (shape.routing === 'aws' ? this.made.server.asn : ROUTER_ASN),
     );
-    const answers = (session: Session): boolean => {
-      const { node, peer, localAsn } = session;
+    const agrees = (session: Session): boolean => {
+      const { peer, localAsn } = session;
       if (session.remoteAsn !== remoteAsn || !acceptedAsns.includes(localAsn)) return false;
       if (localAsn !== (this.expectedAsns.get(peer) ?? localAsn)) return false;
-      if (session.password === WRONG_PASSWORD) return false;
-      if (session.holdSeconds < MIN_HOLD_SECONDS || this.firewalled.has(node)) return false;
+      return session.holdSeconds >= MIN_HOLD_SECONDS;
+    };
+    const isReachable = ({ node, peer, localAsn, password }: Session): boolean => {
+      if (password === WRONG_PASSWORD || this.firewalled.has(node)) return false;
       if (shape.routing !== 'named') return this.#isUp(node, peer, localAsn);
       return (
         namedNeighbors.has(peer) &&
         !this.silentPeers.has(peer) &&
+        !this.cutLinks.has(`${node} ${peer}`) &&
         !(shape.routers && this.silentPeers.has(node))
       );
     };
-    this.frr = new Frr(server, scheduler, draw, answers);
+    this.frr = new Frr(server, scheduler, draw, { agrees, isReachable });
+    for (const [address, waits] of Object.entries(shape.waits ?? {}))
+      this.frr.damping.neighbors.set(address, waits);
     this.frr.onAdvance = (before) => {
       if (shape.routing === 'aws') this.#speakToAws();
       this.onSessions(before);

@@ -1,0 +1,43 @@
+/** After minutes of errors, BIRD refuses a router for up to 300 s, even with the right settings. */
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { steps } from '../../hooks.ts';
+import { describeBesideBird } from './beside-bird.ts';
+import { untilStopped } from './one-group.ts';
+
+const TYPO_MS = 420_000;
+const NOT_READY_AFTER_MS = 45_000;
+/** BIRD's longest wait, which the step-in begins anew, and the time for a reload and a session. */
+const MAX_RETURN_MS = 300_000 + 30_000;
+/** Sluice has decided by then whether the router tries the new settings again. */
+const DECIDED_MS = 720_000;
+
+describeBesideBird('a typo and the death of the other router', (site) => {
+  steps();
+  let stopped = '';
+  let partner = '';
+  let notReadyMs = 0;
+
+  it('end when BIRD has waited', async () => {
+    await site().edit({ remoteASN: 64_521 });
+    const [stop] = await Promise.all([untilStopped(site()), sleep(TYPO_MS)]);
+    [stopped, partner] = stop.other === 'b' ? ['a', 'worker-2'] : ['b', 'worker-1'];
+    await site().rig.powerOff(partner);
+    await sleep(NOT_READY_AFTER_MS);
+    const conditions = [{ type: 'Ready', status: 'Unknown' }];
+    await site().system.api.patch(`/api/v1/nodes/${partner}/status`, { status: { conditions } });
+    notReadyMs = performance.now();
+    const returnMs = await site().untilRoutes(stopped);
+    console.log(`    without a route: ${Math.round(site().takeOutageMs() / 1_000)} s`);
+    assert.ok(returnMs <= MAX_RETURN_MS, `${returnMs} ms after NotReady`);
+  });
+
+  it('cost no further route, also when that router returns', async () => {
+    await sleep(120_000);
+    await site().rig.powerOn(partner);
+    await site().untilRoutes('ab');
+    await sleep(Math.max(0, notReadyMs + DECIDED_MS - performance.now()));
+    assert.equal(site().takeOutageMs(), 0);
+    assert.deepEqual(site().tables.byNeighbor(), ['ab', 'ab']);
+  });
+});
