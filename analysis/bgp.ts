@@ -289,8 +289,8 @@ export const advice: Readonly<Record<string, string>> = {
   WaitingForNeighbors: 'See the condition AWSEndpointsDiscovered.',
   ReplacingSessions:
     'Wait: each router follows when the one before has its sessions back. ' +
-    'To undo the edit, apply the previous config.',
-  RolloutStopped: 'Undo the edit, or make the neighbors accept the new settings.',
+    'To undo the edit, apply the last config that worked.',
+  RolloutStopped: 'Make the neighbors accept the settings, or apply the last config that worked.',
   RolloutHeld: 'Repair or undrain another router, or undo the edit.',
   RolloutBlocked: 'Correct what the message names, or undo the edit.',
   ApplyFailed: 'Correct what the message names. Sluice retries by itself.',

@@ -1,10 +1,8 @@
 /** What the drain or the loss of a router node means for the routed networks. */
-import { familyOf } from '../core/address.ts';
 import { ADVERTISED, ROLLOUT, ZONE } from '../core/annotations.ts';
 import type { Fact } from '../core/events/fact.ts';
 import { EGRESSIPS, NAMESPACES, NODES } from '../core/kinds.ts';
 import type { Collection, KubeObject } from '../core/ports.ts';
-import { parseFrrSpec } from '../core/routing/frr-spec.ts';
 import { liesIn } from '../core/routing/networks.ts';
 import { hostOf } from '../core/routing/node-choice.ts';
 import {
@@ -13,7 +11,7 @@ import {
   isOurs,
   ownFrrConfigurations,
 } from '../core/routing/ownership.ts';
-import { covers, hasSession, type Path, pathsOf, readyNodes } from '../core/routing/paths.ts';
+import { covers, type Path, pathsOf, readyNodes } from '../core/routing/paths.ts';
 import type { Target } from '../services/assigner/headroom/targets.ts';
 import { type RouterDrain, routerDrainOf } from '../services/bgp/routers/router-drain.ts';
 import {
@@ -67,8 +65,6 @@ export interface DrainedRouter extends RouterDrain {
   readonly prefixes: ReadonlySet<string>;
   /** The other routers that are Ready and not drained. */
   readonly partners: readonly string[];
-  /** Those of them that do not carry their routes yet. */
-  readonly returning: readonly string[];
 }
 
 /** A collection that the cluster does not serve is undefined. */
@@ -97,16 +93,6 @@ export function drainedRouters(
   const partners = [
     ...configuredRouters(state).difference(state.drained).difference(state.notReady),
   ];
-  const isReturning = (node: string): boolean => {
-    const own = paths.filter((path) => path.node === node && !path.isDrained);
-    const peers = sources.flatMap(({ spec }) =>
-      parseFrrSpec(spec).neighbors.filter(({ peer }) => hasSession(state, spec, node, peer)),
-    );
-    const families = new Set<number>(peers.map(({ peer }) => familyOf(peer)));
-    const needed = paths.filter(({ family }) => families.has(family));
-    return own.length === 0 || !covers(own, needed);
-  };
-  const returning = partners.filter(isReturning);
   return nodes.flatMap((node) => {
     const drain = routerDrainOf(state, node);
     const kept = prefixesOf(paths.filter((path) => path.node === node));
@@ -114,7 +100,7 @@ export function drainedRouters(
     const prefixes = prefixesOf(paths).difference(kept).difference(foreign);
     return drain === undefined
       ? []
-      : [{ ...drain, node, prefixes, partners, returning, isFrrReady: ready.has(node) }];
+      : [{ ...drain, node, prefixes, partners, isFrrReady: ready.has(node) }];
   });
 }
 

@@ -14,6 +14,15 @@ export const MAX_REPORT_DELAY_MS: number = MAX_RELOAD_MS + MAX_POLL_MS;
 /** The time that a neighbor gets to learn or forget the prefixes of a copy. */
 export const ROUTES_DELAY_MS: number = 15_000;
 
+/** BIRD refuses a router for up to five minutes after an error. OpenBGPD soon reaches eight. */
+const MIN_NEIGHBOR_WAIT_MS: number = 480_000;
+/** OpenBGPD doubles its wait with each error, up to this. */
+const MAX_NEIGHBOR_WAIT_MS: number = 1_920_000;
+
+/** How long a neighbor may go on refusing a router whose errors have lasted this long. */
+export const neighborWaitMs = (errorsMs: number): number =>
+  Math.min(MAX_NEIGHBOR_WAIT_MS, Math.max(MIN_NEIGHBOR_WAIT_MS, errorsMs + MAX_RELOAD_MS));
+
 /** Whether each neighbor has its own table. In a cloud, all are endpoints of one route server. */
 export const hasOwnTables = (config: BgpConfig | undefined): boolean => config?.aws === undefined;
 
@@ -42,8 +51,11 @@ const consentCommand = (config: BgpConfig, consent: Consent): string =>
   `${CONTINUE_ROLLOUT}=${consent}-${editOf(config)}`;
 
 /** What the administrator can do about a rollout that is stopped or held. */
-export function waysOut(config: BgpConfig, takesLastPath: boolean): string {
+export const waysOut = (config: BgpConfig, takesLastPath: boolean): string =>
+  `to undo the edit, apply the last config that worked; ${wayOn(config, takesLastPath)}`;
+
+export function wayOn(config: BgpConfig, takesLastPath: boolean): string {
   const risk = takesLastPath ? ' and interrupt the last path' : '';
   const command = consentCommand(config, takesLastPath ? 'last-path' : 'continue');
-  return `to undo the edit, apply the previous config; to go on${risk}, run: ${command}`;
+  return `to go on${risk}, run: ${command}`;
 }

@@ -115,11 +115,8 @@ export class RouterDrains {
     const pending = leaving.filter(({ state }) => state !== 'Withdrawn');
     const isWithdrawn = leaving.length > 0 && pending.length === 0;
     this.#withdrawnMs = isWithdrawn ? (this.#withdrawnMs ?? nowMs) : undefined;
-    const last = routers.find(
-      ({ state, returning }) => state === 'LastRouter' && returning.length > 0,
-    );
-    if (last !== undefined)
-      this.obstacle = `${last.node} keeps its BGP routes until ${list(last.returning)} is back`;
+    const last = routers.find(({ awaited }) => awaited.length > 0);
+    if (last !== undefined) this.obstacle = awaitedText(last);
     else if (pending.length > 0) this.obstacle = `BGP routes still lead to ${namesOf(pending)}`;
     else if (nowMs < (this.#withdrawnMs ?? -Infinity) + ROUTES_DELAY_MS)
       this.obstacle = `FRR is withdrawing the BGP routes of ${namesOf(leaving)}`;
@@ -175,6 +172,15 @@ export function unlessMissing(error: unknown): undefined {
 const namesOf = (routers: readonly DrainedRouter[]): string =>
   list(routers.map(({ node }) => node));
 
+function awaitedText({ node, awaited }: DrainedRouter): string {
+  const neighbors = list([...new Set(awaited.map(({ peer }) => peer))]);
+  const routers = list([...new Set(awaited.map((session) => session.node))]);
+  return (
+    `${node} keeps its BGP routes until neighbor ${neighbors} has them from ${routers} ` +
+    '(docs/operate/maintenance.md#a-neighbor-does-not-come-back)'
+  );
+}
+
 function keptWarning(
   snapshot: Snapshot,
   node: string,
@@ -195,7 +201,9 @@ function warningsOf(router: DrainedRouter): readonly string[] {
   const { node, state, layer3Networks, isFrrReady, partners } = router;
   const warnings: string[] = [];
   if (state === 'LastRouter')
-    warnings.push(`${node} keeps its BGP routes: it is the last working router of a network`);
+    warnings.push(
+      `${node} keeps its BGP routes: it is the last working router of a network or a neighbor`,
+    );
   else if (!isFrrReady) warnings.push(`${node} ${UNCONFIRMED}: its pod of frr-k8s is not ready`);
   if (state !== 'LastRouter' && partners.length === 1)
     warnings.push(

@@ -4,7 +4,7 @@
  */
 import type { PeerReplacement } from '../events/aws.ts';
 import type { Session } from '../events/bgp.ts';
-import { MAX_RELOAD_MS, MAX_REPORT_DELAY_MS } from '../rollout.ts';
+import { MAX_RELOAD_MS, MAX_REPORT_DELAY_MS, neighborWaitMs } from '../rollout.ts';
 import type { FrrNeighbor } from './frr-spec.ts';
 
 /** The place of an event on the stream of the watcher. */
@@ -21,6 +21,10 @@ interface Change extends Moment {
   readonly isAddition: boolean;
   /** A report from before this sequence has outlasted the end of its session. */
   readonly closedSequence: number;
+  /** Since then the neighbor has accepted none of the earlier settings. */
+  readonly refusedSinceMs: number;
+  /** When a report last showed that the session has come up with these settings. */
+  acceptedMs?: number;
   /** Since then no FRRConfiguration has the session. */
   ended?: Moment;
   /** frr-k8s has deleted its report since that end. */
@@ -76,7 +80,10 @@ export class Reports {
       const isAddition = last === undefined ? knowsPast : hasEndedInFrr(last, moment);
       const wasLongClosed = ended !== undefined && moment.atMs - ended.atMs >= MAX_REPORT_DELAY_MS;
       const closedSequence = wasLongClosed && !isSame ? ended.sequence : 0;
-      changes.set(peer, { ...moment, settings, openingSettings, isAddition, closedSequence });
+      const wasRefused = last !== undefined && last.acceptedMs === undefined;
+      const refusedSinceMs = wasRefused ? last.refusedSinceMs : moment.atMs;
+      const past = { isAddition, closedSequence, refusedSinceMs };
+      changes.set(peer, { ...moment, settings, openingSettings, ...past });
     }
   }
 
@@ -89,6 +96,8 @@ export class Reports {
     history.returnedMs = undefined;
     history.up = bgpStatus === 'Established' ? (history.up ?? moment) : undefined;
     history.wasUp ||= history.up !== undefined;
+    const change = this.#changes.get(node)?.get(peer);
+    if (change !== undefined && history.up === moment) change.acceptedMs = moment.atMs;
   }
 
   /** The first event after a restart does not tell which replacements it has stopped. */
@@ -146,6 +155,31 @@ export class Reports {
     const changeSequence = this.#changes.get(node)?.get(peer)?.sequence ?? Infinity;
     const { first, up } = this.#histories.get(session) ?? {};
     return up !== undefined && up !== first && up.sequence > changeSequence;
+  }
+
+  /** Whether the session is known from a report after its last change, and not from a timeout. */
+  isReportedAnew(node: string, peer: string, session: string): boolean {
+    const change = this.#changes.get(node)?.get(peer);
+    const { first, up } = this.#histories.get(session) ?? {};
+    if (change === undefined || up === undefined) return false;
+    return up.sequence > change.sequence && (up !== first || change.isAddition);
+  }
+
+  /**
+   * Until when a missing session may only mean that the neighbor still waits after an error, or
+   * that the report is late. 0 = it has accepted the node since its last change and start.
+   */
+  answerDueMs(node: string, peer: string): number {
+    const change = this.#changes.get(node)?.get(peer);
+    if (change === undefined) return 0;
+    const sinceMs = Math.max(change.atMs, this.startedMs(node));
+    if ((change.acceptedMs ?? -Infinity) >= sinceMs) return 0;
+    return sinceMs + neighborWaitMs(change.atMs - change.refusedSinceMs) + MAX_REPORT_DELAY_MS;
+  }
+
+  /** When the node or its FRR last became ready; 0 = that is unknown. */
+  startedMs(node: string): number {
+    return this.#startedMs.get(node) ?? 0;
   }
 
   forgetSession(name: string): void {

@@ -106,7 +106,10 @@ describe('the drain of a router', () => {
     const { bench, obstacleAt } = await draining('ab');
     silence(bench, 1);
     await bench.rest();
-    assert.match(await obstacleAt(0), /worker-a keeps its BGP routes until worker-b is back/);
+    assert.match(
+      await obstacleAt(0),
+      /worker-a keeps its BGP routes until neighbor 10\.0\.2\.91, \S+ has them from worker-b/,
+    );
     bench.silentPeers.clear();
     await bench.pass(60_000);
     assert.match(await obstacleAt(60_000), /FRR is withdrawing/);
@@ -116,8 +119,8 @@ describe('the drain of a router', () => {
     const { bench, obstacleAt } = await draining('ab');
     changeNode(bench, 'worker-a', { drainReason: '' });
     await changeNode(bench, 'worker-b', { drainReason: 'annotation' }).rest();
-    assert.match(await obstacleAt(0), /until worker-b is back/);
-    assert.match(await obstacleAt(600_000), /until worker-b is back/);
+    assert.match(await obstacleAt(0), /has them from worker-b/);
+    assert.match(await obstacleAt(600_000), /has them from worker-b/);
   });
 
   it('only warns of the last router', async () => {

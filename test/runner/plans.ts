@@ -130,7 +130,7 @@ const more: Plan = {
   hasChecks: false,
   patterns: [
     'simulator/{mutants,fuzz,twins}/**',
-    'simulator/{sample,neighbors}.test.ts',
+    'simulator/{sample,neighbors,other-routers}.test.ts',
     ...longSearches,
     ...endToEnd,
     '{chart,servers/dev,attack,contract}/**',

@@ -195,7 +195,8 @@ describe('a stopped router', function () {
     const racks = await stopped(ONE_RACK);
     for (const neighbor of [FIRST, SECOND]) setDown(racks, neighbor, true);
     racks.fleet.powerOff('n4');
-    await racks.pass(20);
+    // It first waits 14 minutes for its neighbors, and then tries the new settings once.
+    await racks.pass(25);
     const { length } = racks.state.writes;
     await racks.pass(20);
     assert.equal(racks.state.writes.length, length);

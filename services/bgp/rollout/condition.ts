@@ -1,10 +1,11 @@
 /** Says where a rollout stands, and what an administrator can do if it does not go on. */
 import { failureReasons } from '../../../core/events/bgp.ts';
-import { editOf, waysOut } from '../../../core/rollout.ts';
+import { editOf, wayOn, waysOut } from '../../../core/rollout.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { list } from '../../../core/sentences.ts';
 import { type ConditionResult, failed, inProgress } from '../state/condition.ts';
 import { peersOf } from './draft.ts';
+import { retryAdvice } from './fallback.ts';
 import { conflictRemedy, conflictText, type ForeignConflict, isCertain } from './foreign.ts';
 import { passwordAdvice } from './passwords.ts';
 import { needsManualCheck, whyMoveIsHeld } from './moves.ts';
@@ -52,9 +53,12 @@ export function rolloutCondition(scene: Scene, rollout: Rollout): ConditionResul
   if (worst.state === 'Stopped') {
     const covers = [...rollout.outdated.values()];
     const isLastPath = covers.length > 0 && covers.every((cover) => cover === 'none');
-    const cause = `${worst.node} ${worst.because}; see FRRNodeState ${worst.node} and the neighbor`;
+    const state = `${worst.node} ${worst.because}${clauses([retryAdvice(scene, worst.node)])}`;
+    const cause = `${state}; see FRRNodeState ${worst.node} and the neighbor`;
     const harm = clauses([harmOf(worst)]);
-    const ways = waysOut(config, isLastPath);
+    const ways = worst.isUndone
+      ? `some neighbors wait for minutes after an error; ${wayOn(config, isLastPath)}`
+      : waysOut(config, isLastPath);
     const message = `the rollout is stopped: ${cause}${advice}${harm}; ${ways}`;
     return failed(TYPE, 'RolloutStopped', message);
   }

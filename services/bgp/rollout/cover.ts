@@ -52,7 +52,9 @@ export function coverOf(scene: Scene, node: string): Cover {
   if (suffices(atRest.filter((path) => isConfirmed(scene, path)))) return 'confirmed';
   if (suffices(others)) return 'reported';
   const routers = scene.drafts.flatMap(({ nodes }) => [...nodes]);
-  return routers.some((other) => scene.isRecent(other)) ? 'expected' : 'none';
+  const isExpected = (other: string): boolean =>
+    scene.isRecent(other) || neighbors.some((peer) => scene.awaitsAnswer(other, peer));
+  return routers.some(isExpected) ? 'expected' : 'none';
 }
 
 /** Whether no other node has a path left in one of these families. A drained one would step in. */

@@ -2,14 +2,16 @@
  * A stopped router steps in with its old settings when the other routers are down or drained. It
  * keeps them when those return, because the new settings would only fail again.
  */
-import { editOf } from '../../../core/rollout.ts';
+import { timeText } from '../../../core/events/claim-status.ts';
+import { editOf, MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
 import { type FrrNeighbor, parseFrrSpec } from '../../../core/routing/frr-spec.ts';
+import type { Path } from '../../../core/routing/paths.ts';
 import { coverOf } from './cover.ts';
 import type { Draft } from './draft.ts';
-import { owedNeighbors } from './neighbors.ts';
+import { isUnchanged, owedNeighbors } from './neighbors.ts';
 import { foreignObstacle, obstacleOf, replacesPeers } from './obstacles.ts';
 import { inFallback, type Progress } from './progress.ts';
-import type { Scene } from './scene.ts';
+import { peersIn, type Scene } from './scene.ts';
 import { type Target, targetsOf } from './targets.ts';
 import { leave, type Outdated } from './turns.ts';
 
@@ -25,37 +27,38 @@ export function reviewFallbacks(
     const partner = `partner/${node}`;
     const hadPartner = scene.times.has(partner) || scene.partnersOf(node).length > 0;
     if (hadPartner) scene.times.note(partner);
-    if (isRetryDue(scene, router)) {
+    if (isRetryDue(scene, all, router)) {
       leave(scene, router);
       progress.set(node, { state: 'Changing' });
       continue;
     }
     const isStopped = progress.get(node)?.lacks !== undefined;
-    if (!isStopped || !hadPartner || !isNeeded(scene, router) || !canFallBack(scene, router))
+    if (!isStopped || !hadPartner || !isNeeded(scene, all, router) || !canFallBack(scene, router))
       continue;
     fallBack(scene, router);
     progress.set(node, inFallback);
   }
 }
 
-const lostNeighbors = (scene: Scene, { node, objects }: Outdated): readonly string[] =>
-  owedNeighbors(scene, node, objects).filter((peer) => !scene.reaches(node, peer));
+const lostNeighbors = (scene: Scene, node: string): readonly string[] =>
+  owedNeighbors(scene, node, scene.originsOf(node)).filter((peer) => !scene.reaches(node, peer));
 
 /** Whether the cluster, or a neighbor that the node has lost, has no other router in service. */
-function isNeeded(scene: Scene, router: Outdated): boolean {
-  const { node } = router;
-  const isUp = (other: string): boolean =>
-    scene.ready.has(other) && !scene.state.drained.has(other);
-  // A router that was added with the same mistake is no help.
-  const hasOtherSettings = (other: string): boolean =>
-    !scene.objectsOf(node).some(({ nodes }) => nodes.has(other));
-  const serves = (other: string, hasSession: boolean): boolean =>
-    isUp(other) && (hasSession || hasOtherSettings(other));
-  if (!scene.partnersOf(node).some((other) => serves(other, scene.pathsOf(other).length > 0)))
-    return true;
-  return lostNeighbors(scene, router).some((peer) => {
+function isNeeded(scene: Scene, all: readonly Target[], { node }: Outdated): boolean {
+  const { drained, reports } = scene.state;
+  // A router with the new settings may have the same mistake, and a report from before it.
+  const isProof = ({ node: other, peer, session }: Path): boolean =>
+    reports.isReportedAnew(other, peer, session);
+  const serves = (other: string, paths: readonly Path[]): boolean =>
+    scene.ready.has(other) &&
+    !drained.has(other) &&
+    (paths.some(isProof) || isUnchanged(scene, all, other));
+  if (!scene.partnersOf(node).some((other) => serves(other, scene.pathsOf(other)))) return true;
+  return lostNeighbors(scene, node).some((peer) => {
     const others = scene.partnersOf(node, scene.objectsWith(peer));
-    return others.length > 0 && !others.some((other) => serves(other, scene.reaches(other, peer)));
+    const pathsOf = (other: string): readonly Path[] =>
+      scene.pathsOf(other).filter((path) => path.peer === peer);
+    return others.length > 0 && !others.some((other) => serves(other, pathsOf(other)));
   });
 }
 
@@ -87,23 +90,53 @@ function fallBack(scene: Scene, { node, objects }: Outdated): void {
   }
 }
 
+const retriedWait = ({ config }: Scene, node: string): string =>
+  `retried/${node}/${editOf(config)}`;
+
+/** Until then, a neighbor without a session may yet accept the node's present settings. */
+function answersDueMs(scene: Scene, node: string): number {
+  const silent = [...peersIn(scene.originsOf(node))].filter((peer) => !scene.reaches(node, peer));
+  const hasSession = scene.pathsOf(node).length > 0;
+  const lost = lostNeighbors(scene, node);
+  const awaited = hasSession || lost.length > 0 ? lost : silent;
+  return Math.max(0, ...awaited.map((peer) => scene.state.reports.answerDueMs(node, peer)));
+}
+
 /**
  * A neighbor that refuses the old settings may expect the new ones by now. The node tries those
  * once for each such loss, so that it comes to rest if neither work.
  */
-function isRetryDue(scene: Scene, router: Outdated): boolean {
+function isRetryDue(scene: Scene, all: readonly Target[], router: Outdated): boolean {
   const { node, objects } = router;
-  const { times, config } = scene;
-  const retried = `retried/${node}/${editOf(config)}`;
+  const { times, state } = scene;
+  const retried = retriedWait(scene, node);
   const isBack =
     scene.isInFallback(node) && objects.every(({ observedNodes }) => observedNodes.has(node));
   const isReported = isBack && scene.ready.has(node) && !scene.isRecent(node);
   const hasSession = scene.pathsOf(node).length > 0;
-  if (isReported && hasSession && lostNeighbors(scene, router).length === 0) return false;
+  if (isReported && hasSession && lostNeighbors(scene, node).length === 0) return false;
   if (times.has(retried)) times.note(retried);
   if (!isReported || foreignObstacle(scene, router) || obstacleOf(scene, router)) return false;
+  if (!state.hasReached(answersDueMs(scene, node))) return false;
   if (hasSession && coverOf(scene, node) !== 'confirmed') return false;
-  if (times.has(retried) && isNeeded(scene, router)) return false;
+  if (times.has(retried)) {
+    if (isNeeded(scene, all, router)) return false;
+    // What has brought the other routers back may also have given this one its sessions.
+    if (!times.isOver(`spared/${node}`, MAX_REPORT_DELAY_MS)) return false;
+  }
   times.note(retried);
   return true;
+}
+
+/** Says when a router that has stepped in gets the new settings again. */
+export function retryAdvice(scene: Scene, node: string): string | undefined {
+  if (!scene.isInFallback(node)) return undefined;
+  const dueMs = answersDueMs(scene, node);
+  const hasSession = scene.pathsOf(node).length > 0;
+  const hasLoss = !hasSession || lostNeighbors(scene, node).length > 0;
+  if (!hasLoss) return 'it tries the new ones again if a neighbor begins to refuse the old ones';
+  if (hasSession || scene.times.has(retriedWait(scene, node)))
+    return 'it tries the new ones again if it still lacks a neighbor when another router is back';
+  if (scene.state.hasReached(dueMs)) return undefined;
+  return `unless a neighbor accepts those, it tries the new ones again at ${timeText(dueMs)}`;
 }

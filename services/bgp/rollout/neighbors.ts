@@ -3,6 +3,7 @@ import { hasOwnTables } from '../../../core/rollout.ts';
 import { hadNeighbor } from '../../../core/routing/turn-labels.ts';
 import type { Draft } from './draft.ts';
 import { peersIn, type Scene } from './scene.ts';
+import { outdatedObjects, type Target } from './targets.ts';
 
 const readyPartners = (scene: Scene, node: string, peer: string): readonly string[] =>
   scene.partnersOf(node, scene.objectsWith(peer)).filter((other) => scene.ready.has(other));
@@ -20,7 +21,8 @@ export function sharedNeighbors(scene: Scene, node: string): readonly string[] {
   const works = (other: string, peer: string): boolean => {
     const turn = scene.turnOf(other);
     if (turn !== undefined && hadNeighbor(turn, peer)) return true;
-    return scene.reaches(node, peer) ? mayReach(scene, other, peer) : scene.reaches(other, peer);
+    if (!scene.reaches(node, peer)) return scene.reaches(other, peer);
+    return mayReach(scene, other, peer) || scene.awaitsAnswer(other, peer);
   };
   return [...peersIn(scene.objectsOf(node))]
     .filter((peer) => mayReach(scene, node, peer))
@@ -49,9 +51,19 @@ export function owedNeighbors(
   return hasLostOne ? [...had, ...peers.difference(former)] : had;
 }
 
+/** Whether the edit has not reached the router, which therefore cannot have its mistake. */
+export const isUnchanged = (scene: Scene, targets: readonly Target[], node: string): boolean =>
+  outdatedObjects(scene, targets, node).length > 0;
+
 /** Whether other routers have this neighbor too, and none of them reaches it. */
-export function isDownForAll(scene: Scene, node: string, peer: string): boolean {
-  const others = readyPartners(scene, node, peer);
-  const witnesses = others.filter((other) => scene.turnOf(other) === undefined);
-  return witnesses.length > 0 && !witnesses.some((other) => mayReach(scene, other, peer));
+export function isDownForAll(
+  scene: Scene,
+  targets: readonly Target[],
+  node: string,
+  peer: string,
+): boolean {
+  const others = readyPartners(scene, node, peer).filter((one) => scene.turnOf(one) === undefined);
+  if (others.some((other) => mayReach(scene, other, peer))) return false;
+  // A router with the same new settings may lack the neighbor for the same mistake.
+  return others.some((other) => isUnchanged(scene, targets, other) || scene.hasOldSettings(node));
 }

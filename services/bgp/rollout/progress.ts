@@ -30,6 +30,8 @@ export interface Progress {
   readonly hasConflict?: boolean;
   /** The node is stopped, because the new settings give it no session with these neighbors. */
   readonly lacks?: readonly string[];
+  /** It lacks them with the settings from before its turn, so there is nothing to undo. */
+  readonly isUndone?: boolean;
 }
 
 /** The closure and a reload take less than this. */
@@ -164,7 +166,7 @@ function progressOf(
       ? { state: 'Blocked', because: `the peers of ${node} cannot be replaced: ${peers.because}` }
       : { state: 'Changing', because: 'its peers are being replaced' };
   if (turn.families.length === 0) return undefined;
-  const progress = verification(scene, node, turn, objects, isOnTrial);
+  const progress = verification(scene, targets, { node, turn, objects, isOnTrial });
   // A node that has returned, or that a second edit has outdated, says nothing about the edit.
   if (outdated.length > 0) return progress && { state: 'Queued' };
   if (progress?.state === 'Stopped' && scene.consent === 'none')
@@ -197,12 +199,18 @@ function changing({ times, config }: Scene, node: string): Progress {
   return { state: 'Blocked', because };
 }
 
+interface Joined {
+  readonly node: string;
+  readonly turn: Turn;
+  readonly objects: readonly Draft[];
+  /** The turns of other routers rest on this one. */
+  readonly isOnTrial: boolean;
+}
+
 function verification(
   scene: Scene,
-  node: string,
-  turn: Turn,
-  objects: readonly Draft[],
-  isOnTrial: boolean,
+  targets: readonly Target[],
+  { node, turn, objects, isOnTrial }: Joined,
 ): Progress | undefined {
   const { state, times, config } = scene;
   const wait = `joined/${node}`;
@@ -223,7 +231,7 @@ function verification(
   // A neighbor that reboots long after a stop must not let the mistake through.
   const isStopFinal = state.nowMs - times.sinceMs(failedWait(scene, node)) > MAX_NOTICE_MS;
   const owed = owedNeighbors(scene, node, objects).filter(
-    (peer) => isStopFinal || !isDownForAll(scene, node, peer),
+    (peer) => isStopFinal || !isDownForAll(scene, targets, node, peer),
   );
   const suffices = (paths: readonly Path[]): boolean =>
     paths.length > 0 &&
@@ -231,7 +239,7 @@ function verification(
     owed.every((peer) => paths.some((path) => path.peer === peer));
   if (!suffices(reported))
     return isOverdue && !scene.isRecent(node)
-      ? stopped(objects, reported)
+      ? stopped(scene, node, objects, reported)
       : { state: 'Verifying', because: 'frr-k8s may need three minutes to report its sessions' };
   const carries = (path: Path): boolean =>
     isConfirmed(scene, path) && state.hasReached(path.confirmedMs + ROUTES_DELAY_MS);
@@ -239,9 +247,18 @@ function verification(
   return { state: 'Settling', because: 'its routes return' };
 }
 
-function stopped(objects: readonly Draft[], reported: readonly Path[]): Progress {
+function stopped(
+  scene: Scene,
+  node: string,
+  objects: readonly Draft[],
+  reported: readonly Path[],
+): Progress {
   const working = new Set(reported.map(({ peer }) => peer));
   const lacks = [...peersIn(objects).difference(working)];
+  if (scene.hasOldSettings(node)) {
+    const because = `has its old settings again, but no session to ${list(lacks)} yet`;
+    return { state: 'Stopped', because, lacks, isUndone: true };
+  }
   const because =
     working.size === 0
       ? 'has not got its sessions back with the new settings'

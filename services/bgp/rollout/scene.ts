@@ -4,7 +4,13 @@ import { isDrainedName } from '../../../core/copies.ts';
 import type { PeerReplacement } from '../../../core/events/aws.ts';
 import type { BgpConfig, Session } from '../../../core/events/bgp.ts';
 import { byName } from '../../../core/names.ts';
-import { type Consent, consentOf, editOf, MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
+import {
+  type Consent,
+  consentOf,
+  editOf,
+  MAX_REPORT_DELAY_MS,
+  neighborWaitMs,
+} from '../../../core/rollout.ts';
 import { hostOf } from '../../../core/routing/node-choice.ts';
 import { decidedOn, forWholeZone, ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import { type Path, readyNodes, reportedPaths } from '../../../core/routing/paths.ts';
@@ -138,6 +144,23 @@ export class Scene {
   /** Whether such a session could give cover, which needs a Ready node. */
   isRecent(node: string): boolean {
     return this.ready.has(node) && this.mayBeUnreported(node);
+  }
+
+  /** Whether the neighbor may yet accept a Ready node that has lately rebooted. */
+  awaitsAnswer(node: string, peer: string): boolean {
+    const { state } = this;
+    if (!this.ready.has(node) || this.reaches(node, peer)) return false;
+    const latestMs = state.reports.startedMs(node) + neighborWaitMs(0) + MAX_REPORT_DELAY_MS;
+    return !state.hasReached(Math.min(latestMs, state.reports.answerDueMs(node, peer)));
+  }
+
+  /** Whether the node is in its turn, and has the settings from before it, as after an undo. */
+  hasOldSettings(node: string): boolean {
+    const origins = this.originsOf(node);
+    const present = this.objectsOf(node);
+    if (origins.length === 0 || present.length === 0) return false;
+    const isKnown = peersIn(present).isSubsetOf(peersIn(origins));
+    return isKnown && !origins.some((old) => present.some((draft) => draft.conflictsWith(old)));
   }
 
   /** Returns what aws-sync last reported about the node's peers; undefined = they are in order. */

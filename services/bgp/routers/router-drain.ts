@@ -1,21 +1,22 @@
 /** Which drained routers leave the path of the Layer2 networks, and how far that has come. */
+import { familyOf } from '../../../core/address.ts';
 import { hasOwnTables } from '../../../core/rollout.ts';
+import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { shapeOf } from '../../../core/routing/networks.ts';
-import { hostOf, matches, selectorOf } from '../../../core/routing/node-choice.ts';
+import { hostOf, matches, nodesOf, selectorOf } from '../../../core/routing/node-choice.ts';
 import {
   decidedOn,
   excludedHosts,
   ownCopies,
   ownFrrConfigurations,
 } from '../../../core/routing/ownership.ts';
-import { hadNeighbor, hostsInTurn, turnsOn } from '../../../core/routing/turn-labels.ts';
+import { hostsInTurn, turnsOn } from '../../../core/routing/turn-labels.ts';
 import {
   covers,
   coversAt,
   hasSession,
   type Path,
   pathsOf,
-  readyNodes,
   reportedPaths,
 } from '../../../core/routing/paths.ts';
 import type { DesiredObject } from '../state/object.ts';
@@ -40,40 +41,74 @@ export function leavingRouters(
   };
   const isReliable = (path: Path): boolean =>
     !isInTurn(path) && !isExcluded(state, path) && state.hasReached(path.carriesMs);
-  return spareRouters(state, isReliable);
+  const verdicts = judgeDrains(state, isReliable);
+  return new Set(verdicts.keys().filter((node) => verdicts.get(node)?.isSpare));
 }
 
-/** The drained nodes that the networks can do without, if only reliable paths replace a router. */
-function spareRouters(state: State, isReliable: (path: Path) => boolean): ReadonlySet<string> {
-  const working = pathsOf(state).filter(({ isWithdrawn }) => !isWithdrawn);
+/** A router that is not drained, and a neighbor that it is meant to have. */
+export interface PlannedSession {
+  readonly node: string;
+  readonly peer: string;
+}
+
+interface Verdict {
+  /** Each network and each neighbor can do without the router. */
+  readonly isSpare: boolean;
+  /** These sessions do not carry its routes yet, and could replace it. */
+  readonly awaited: readonly PlannedSession[];
+}
+
+/** Judges each drained node, for bgp and for `sluice drain`. Only reliable paths replace one. */
+function judgeDrains(
+  state: State,
+  isReliable: (path: Path) => boolean,
+): ReadonlyMap<string, Verdict> {
+  const paths = pathsOf(state);
+  const working = paths.filter(({ isWithdrawn }) => !isWithdrawn);
   const reported = Map.groupBy(reportedPaths(state), ({ node }) => node);
   const hasLeft = (node: string): boolean =>
     reported.get(node)?.some((path) => isExcluded(state, path)) === true;
-  const served = servedNeighbors(state);
-  const spare = new Set<string>();
+  const planned = plannedSessions(state);
+  // A neighbor keeps a route unless it is down for all routers, or all its routers are drained.
+  const served = hasOwnTables(state.config)
+    ? peersOf(paths).intersection(peersOf(planned))
+    : new Set<string>();
+  const verdicts = new Map<string, Verdict>();
   // Those that have left go first, so that the router which stays is one that has routes.
   const drained = [...state.drained].toSorted();
   for (const node of [...drained.filter(hasLeft), ...drained.filter((name) => !hasLeft(name))]) {
-    const others = working.filter((path) => path.node !== node && !spare.has(path.node));
+    const others = working.filter(
+      (path) => path.node !== node && !verdicts.get(path.node)?.isSpare,
+    );
     const staying = hasLeft(node) ? others : others.filter(isReliable);
     // A node without a reported session may have one, because reports are late.
     const own = reported.get(node) ?? [];
-    const isNeeded = own.some(({ peer }) => served.has(peer) && !coversAt(peer, staying, own));
-    if (staying.length > 0 && covers(staying, own) && !isNeeded) spare.add(node);
+    const uncovered = own.filter((path) => !covers(staying, [path]));
+    const isNeededAt = (peer: string): boolean =>
+      served.has(peer) && own.some((path) => path.peer === peer) && !coversAt(peer, staying, own);
+    const isNeededIn = (family: number): boolean =>
+      staying.length === 0 || uncovered.some((path) => path.family === family);
+    const awaited = planned.filter(({ peer }) => isNeededAt(peer) || isNeededIn(familyOf(peer)));
+    const isSpare = staying.length > 0 && uncovered.length === 0 && awaited.length === 0;
+    verdicts.set(node, { isSpare, awaited });
   }
-  return spare;
+  return verdicts;
 }
 
-/** These neighbors have a router that is not drained, if only one that is in its turn. */
-function servedNeighbors(state: State): ReadonlySet<string> {
-  if (!hasOwnTables(state.config)) return new Set();
-  const inService = readyNodes(state).difference(state.drained);
-  const hosts = new Set(inService.values().map((node) => hostOf(state, node)));
-  const turns = ownFrrConfigurations(state).flatMap((object) => [...turnsOn(state, object)]);
-  const isAwaited = (peer: string): boolean =>
-    turns.some(([host, turn]) => hosts.has(host) && hadNeighbor(turn, peer));
-  const paths = pathsOf(state).filter(({ node, peer }) => inService.has(node) || isAwaited(peer));
-  return new Set(paths.map(({ peer }) => peer));
+const peersOf = (sessions: readonly PlannedSession[]): ReadonlySet<string> =>
+  new Set(sessions.map(({ peer }) => peer));
+
+/** This includes the sessions of a router that is down, or has left its object for its turn. */
+function plannedSessions(state: State): readonly PlannedSession[] {
+  const undrained = [...state.nodes.keys()].filter((node) => !state.drained.has(node));
+  return ownFrrConfigurations(state).flatMap((object) => {
+    const members = new Set(nodesOf(state, selectorOf(object.spec)));
+    const turns = turnsOn(state, object);
+    const { neighbors } = parseFrrSpec(object.spec);
+    return undrained
+      .filter((node) => members.has(node) || (turns.size > 0 && turns.has(hostOf(state, node))))
+      .flatMap((node) => neighbors.map(({ peer }) => ({ node, peer })));
+  });
 }
 
 const isExcluded = (state: State, { source, node }: Path): boolean =>
@@ -84,6 +119,8 @@ export interface RouterDrain {
   readonly state: 'Routing' | 'LastRouter' | 'Withdrawing' | 'Withdrawn';
   /** The networks in which it keeps the route to its own pods. */
   readonly layer3Networks: readonly string[];
+  /** As the last router, it waits for these sessions of Ready nodes. */
+  readonly awaited: readonly PlannedSession[];
 }
 
 /** Undefined = the node is no router. */
@@ -96,13 +133,15 @@ export function routerDrainOf(state: State, node: string): RouterDrain | undefin
   const copies = ownCopies(state).filter((copy) => copy.node === node);
   const kept = copies.map(({ advertisements }) => layer3NetworksOf(state, advertisements));
   const layer3Networks = [...new Set(kept.flat())].toSorted();
-  if (!state.drained.has(node)) return { state: 'Routing', layer3Networks };
-  if (!spareRouters(state, () => true).has(node)) return { state: 'LastRouter', layer3Networks };
+  if (!state.drained.has(node)) return { state: 'Routing', layer3Networks, awaited: [] };
+  const verdict = judgeDrains(state, () => true).get(node);
+  const awaited = verdict?.awaited.filter((one) => !state.notReady.has(one.node)) ?? [];
+  if (!verdict?.isSpare) return { state: 'LastRouter', layer3Networks, awaited };
   const isLeftOut = sources.every(({ name }) =>
     excludedHosts(state, name).has(hostOf(state, node)),
   );
   const isDone = isLeftOut && kept.every((networks) => networks.length > 0);
-  return { state: isDone ? 'Withdrawn' : 'Withdrawing', layer3Networks };
+  return { state: isDone ? 'Withdrawn' : 'Withdrawing', layer3Networks, awaited };
 }
 
 /** The names of the Layer3 networks that a RouteAdvertisements selects. */

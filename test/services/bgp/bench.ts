@@ -47,6 +47,8 @@ export class BgpBench {
   readonly readyPods = new Set<string>();
   /** Neighbours that do not answer. */
   readonly silentPeers = new Set<string>();
+  /** The neighbors refuse a node with one of these ASNs. */
+  readonly refusedAsns = new Set<number>();
   readonly sessions = new Map<string, string>();
   /** What the webhook of frr-k8s denied: each denial is a bug. */
   readonly denied: string[] = [];
@@ -58,6 +60,8 @@ export class BgpBench {
   ovnStopped = false;
   /** frr-k8s has not read the sessions again yet. */
   reportsDelayed = false;
+  /** On these nodes frr-k8s reports nothing, although its pod is Ready. */
+  readonly silentReporters = new Set<string>();
   /** With this, OVN-Kubernetes misses the labels that networks lose. */
   missedLabels: MissedLabels | undefined;
   /** Nodes that `ovnkube-node` has not annotated. */
@@ -280,14 +284,22 @@ export class BgpBench {
     return this.log.length > before;
   }
 
+  works({ peer, localAsn }: { readonly peer: string; readonly localAsn: number }): boolean {
+    return !this.silentPeers.has(peer) && !this.refusedAsns.has(localAsn);
+  }
+
   #frr(): void {
     const expected = new Map<string, string>();
-    for (const { node, peer } of allSessions(this))
-      expected.set(`${node}-${peer}`, this.silentPeers.has(peer) ? 'Active' : 'Established');
+    for (const session of allSessions(this))
+      expected.set(
+        `${session.node}-${session.peer}`,
+        this.works(session) ? 'Established' : 'Active',
+      );
     for (const [name, bgpStatus] of expected) {
       const node = name.slice(0, name.lastIndexOf('-'));
       // A dead FRR reports nothing.
       if (this.sessions.get(name) === bgpStatus || !this.readyPods.has(node)) continue;
+      if (this.silentReporters.has(node)) continue;
       this.sessions.set(name, bgpStatus);
       const peer = name.slice(node.length + 1);
       const session = { name: `${node}-${peer.replaceAll('.', '-')}`, uid: `uid-${name}`, node };
@@ -297,6 +309,7 @@ export class BgpBench {
       });
     }
     for (const name of [...this.sessions.keys()].filter((one) => !expected.has(one))) {
+      if (this.silentReporters.has(name.slice(0, name.lastIndexOf('-')))) continue;
       this.sessions.delete(name);
       this.observe({ kind: 'SessionDeleted', name: name.replaceAll('.', '-'), uid: `uid-${name}` });
     }

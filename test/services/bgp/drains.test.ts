@@ -77,6 +77,7 @@ describe('a drained router', () => {
     assert.deepEqual(routerDrainOf(cluster.state, 'worker-a'), {
       state: 'Withdrawn',
       layer3Networks: ['tenant'],
+      awaited: [],
     });
   });
 

@@ -56,7 +56,21 @@ function advertiseToo(cluster: BgpBench, selector: object) {
 }
 
 describe('a rollout', () => {
-  it('does not take the report of an old session for a new one', async () => {
+  it('ends with a route and a stop if the first router reports nothing about a typo', async () => {
+    const cluster = await routed('ab');
+    cluster.silentReporters.add('worker-a');
+    cluster.refusedAsns.add(65_010);
+    await edit(cluster, { localASN: 65_010 });
+    await cluster.pass(179_000);
+    assert.deepEqual([zonesWith(cluster, '65010'), nextHops(cluster)], ['a', 'b']);
+    await cluster.pass(200_000);
+    assert.equal(nextHops(cluster), 'b');
+    await cluster.pass(60 * MINUTE);
+    assert.equal(nextHops(cluster), 'b');
+    assert.equal(cluster.condition(APPLIED), 'False RolloutStopped');
+  });
+
+  it('waits three minutes for a late report before the next router follows', async () => {
     const cluster = await mistyped('ab');
     await cluster.pass(179_000);
     assert.deepEqual([zonesWith(cluster, '65010'), nextHops(cluster)], ['a', 'b']);

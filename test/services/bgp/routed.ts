@@ -41,7 +41,7 @@ export function changeNode(cluster: BgpBench, name: string, change: Partial<Node
 export function nextHops(cluster: BgpBench) {
   const routes = routesIn(cluster);
   const nodes = allSessions(cluster)
-    .filter(({ peer }) => !cluster.silentPeers.has(peer))
+    .filter((session) => cluster.works(session))
     .filter(({ node }) => routes[node]?.includes('10.100.0.0/16'))
     .map(({ node }) => node.replace('worker-', ''));
   return [...new Set(nodes)].toSorted().join('');

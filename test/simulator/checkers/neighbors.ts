@@ -3,7 +3,8 @@
  * all endpoints feed one table, which `last-path.ts` judges.
  */
 import type { Checker } from '../checker.ts';
-import { administratorOf, nextHopsAt } from '../rollouts/truth.ts';
+import { administratorOf, establishedIn, nextHopsAt } from '../rollouts/truth.ts';
+import { zoneOf } from '../routing/objects.ts';
 import type { Simulation } from '../simulation.ts';
 import { hasPathJustFailed } from './last-path.ts';
 
@@ -34,6 +35,8 @@ function judge(state: Simulation, neighbor: string, before: Table | undefined): 
   const routers = selected
     .filter((node) => hops.has(node) || before?.routers.includes(node))
     .filter((node) => !dead.has(node) && !cut.includes(node) && !cut.includes(neighbor));
+  if (before?.hasRoute && hops.size === 0 && isWithdrawnInVain(state, neighbor))
+    state.fail(NAME, `a drain has taken the last route of ${neighbor}`);
   // To drain all routers of a neighbor is to ask for the end of its routes.
   if (routers.every((node) => drained.has(node))) return { hasRoute: hops.size > 0, routers: [] };
   const isOwed = routers.length > 1;
@@ -41,4 +44,14 @@ function judge(state: Simulation, neighbor: string, before: Table | undefined): 
   if (isOwed && hops.size === 0 && before?.hasRoute && !hasPathJustFailed(state))
     state.fail(NAME, `${neighbor} has no route, although it had ${routers.join(' and ')}`);
   return { hasRoute: hops.size > 0, routers };
+}
+
+/** Only drained routers have a session with the neighbor, which also has one that is not drained. */
+function isWithdrawnInVain(state: Simulation, neighbor: string): boolean {
+  const { routers, drained, settings } = administratorOf(state);
+  const zone = settings.zones.find(({ neighbors }) => neighbors.includes(neighbor));
+  const isMeantToStay = routers.some((node) => zoneOf(node) === zone?.name && !drained.has(node));
+  const sessions = establishedIn(state).filter(({ peer }) => peer === neighbor);
+  const isWithdrawn = sessions.length > 0 && sessions.every(({ node }) => drained.has(node));
+  return isMeantToStay && isWithdrawn && !hasPathJustFailed(state);
 }
