@@ -23,7 +23,9 @@ export function livenessFindings({ bgp: state }: Snapshot): readonly Finding[] {
   const slow = neighbors.filter(({ peer, hasBfd }) => !hasBfd || bfdDown.has(peer));
   if (slow.length === 0) return [ok(check, 'with BFD, its routes are gone in about a second')];
   const seconds = Math.max(...slow.map(({ holdSeconds }) => holdSeconds));
-  const cost = `a dead router node loses its share of the traffic for up to ${seconds} s`;
+  const cost =
+    `a dead router node loses its share of the traffic for up to ${seconds} s, ` +
+    'or longer if the neighbor has long-lived graceful restart';
   const hasBfd = config.aws === undefined || traitsOf(config.aws.region).hasBfd;
   const silent = slow.filter((neighbor) => neighbor.hasBfd).map(({ address }) => address);
   if (hasBfd && silent.length > 0) {

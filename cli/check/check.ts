@@ -30,6 +30,7 @@ import { paint, type Terminal, writeJson } from '../shared/terminal.ts';
 import { durationOf } from '../shared/time.ts';
 import { searchConnector } from './connector.ts';
 import { failoverFindings } from './failover.ts';
+import { frrReleaseFindings } from './frr-release.ts';
 import {
   admissionPaths,
   inSmallSize,
@@ -137,6 +138,7 @@ async function inCluster(
       ...(await settingFindings(get, platform, setup)),
       ...(await failoverFindings(get, answers, platform, setup)),
       ...routingFeatureFindings(answers),
+      ...(await frrReleaseFindings(get)),
       ...connector.findings,
       installFinding(platform, answers, connector.isFound),
       ...sizeFindings(platform),
@@ -166,6 +168,7 @@ async function inCluster(
     ...(watcher ? await settingFindings(get, platform, { ...setup, ...watcher }) : []),
     ...(await failoverFindings(get, answers, platform, { ...setup, ...watcher, release })),
     ...(hasBgp ? [bgpFinding(answers), ...routingFeatureFindings(answers)] : []),
+    ...(hasBgp ? await frrReleaseFindings(get) : []),
     ...(hasClaims ? [await claimsFinding(cluster, signal)] : []),
     ...(hasClaims ? await rangeFindings(get) : []),
     ...restartFindings(release, settings?.body),

@@ -141,8 +141,11 @@ describe('the cost of a dead router in sluice check', () => {
 
   it('follows the settings', async () => {
     assert.equal(cost(BgpBench.withNodes('a')), '');
-    assert.match(cost(await routed()), /^warning: without BFD, .* up to 180 s$/);
-    assert.match(cost(await routed({ holdTime: '9s' })), /^ok: without BFD, .* up to 9 s$/);
+    assert.match(cost(await routed()), /^warning: without BFD, .* up to 180 s, /);
+    assert.match(
+      cost(await routed({ holdTime: '9s' })),
+      /^ok: without BFD, .* up to 9 s, or longer if .* graceful restart$/,
+    );
   });
 
   it('counts BFD only if the neighbor answers it', async () => {
@@ -150,7 +153,7 @@ describe('the cost of a dead router in sluice check', () => {
     assert.match(cost(cluster), /^ok: with BFD/);
     const [session = assert.fail()] = cluster.state.sessions.values();
     cluster.observe({ kind: 'SessionObserved', session: { ...session, bfdStatus: 'Down' } });
-    assert.match(cost(cluster), /^warning: BFD with 10\S+ is down, .* 180 s$/);
+    assert.match(cost(cluster), /^warning: BFD with 10\S+ is down, .* 180 s, /);
   });
 });
 

@@ -1,0 +1,39 @@
+/** With the config of the BGP guide, BFD works in both directions. FRR 10.4 needs its hold time. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { parse } from 'yaml';
+import { eventually } from '../../../dev/controlplane/wait.ts';
+import { nextHops } from '../../../dev/labs/bgp/kernel-routes.ts';
+import { offered, remoteAsn } from '../../../dev/labs/bgp/rig.ts';
+import { describeRealBgp } from '../bgp/describe.ts';
+import { inOneGroup, patience } from '../bgp/routed-site.ts';
+import { openSluiceOnFrr, type SluiceOnFrr } from '../bgp/sluice-system.ts';
+
+const guide = readFileSync('docs/guide/bgp.md', 'utf8');
+
+describeRealBgp('a node with the config of the BGP guide', (ground) => {
+  let site: SluiceOnFrr;
+  before(async () => {
+    site = await openSluiceOnFrr(ground(), undefined, { nodes: inOneGroup });
+  });
+  after(() => site?.stop());
+
+  it('drops its route through a dead neighbor within 2 s', async () => {
+    const { rig, system } = site;
+    const config = parse(/<<EOF\n([^]*?)EOF/.exec(guide)?.[1] ?? '');
+    const neighbors = rig.upstreams.map(({ address }) => ({ address, remoteASN: remoteAsn }));
+    config.spec.bgp.peerGroups = [{ nodeSelector: { bgp_router: 'true' }, neighbors }];
+    await system.api.apply(config);
+    const hops = () => nextHops(rig.node('worker-1').box, offered);
+    const dying = rig.upstream('upstream-a1');
+    const hasBfd = async () => (await dying.session()).bfdState === 'Up';
+    await eventually('both work', patience, async () => hops().length === 2 && (await hasBfd()));
+    // BFD begins with slow packets, and then changes to its configured interval.
+    await dying.shell('sleep 5', 'ip link set eth0 down');
+    const diedMs = performance.now();
+    await eventually('one is left', patience, () => !hops().includes(dying.address));
+    const delayMs = Math.round(performance.now() - diedMs);
+    console.log(`    the route stayed for ${delayMs} ms`);
+    assert.ok(delayMs <= 2_000, `${delayMs} ms`);
+  });
+});
