@@ -12,8 +12,8 @@ import { openRoutedSite, type RoutedSite, slowPollMs } from './routed-site.ts';
 const RELEASE = '291cde7';
 /** Within this time a write would have reached the routers. */
 const RELOAD_MS = 8_000;
-/** Without a new hold time, each turn would take three minutes. */
-const WITH_BFD = { livenessDetection: 'bfd', holdTime: '30s' } as const;
+/** A plain edit has the short turn, which does not wait for the end of the old sessions. */
+const WITH_BFD = { livenessDetection: 'bfd' } as const;
 
 const selectsEverything = {
   apiVersion: 'k8s.ovn.org/v1',

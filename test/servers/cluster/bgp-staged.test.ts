@@ -6,11 +6,11 @@ import { config, namespace, routing, zones } from '../../../dev/cluster/bgp-obje
 import { type BgpSystem, openBgpSystem } from '../../../dev/cluster/bgp-system.ts';
 import { steps } from '../../hooks.ts';
 
-/** Each of three turns takes a minute, and the first one waits for its cover. */
-const MAX_ROLLOUT_MS = 420_000;
+/** Each of three turns takes up to three minutes, and the first one waits for its cover. */
+const MAX_ROLLOUT_MS = 780_000;
 const MISTYPED_ASN = 56_002;
-/** Without a new hold time, each turn would take three minutes. */
-const CHANGED = { localASN: 65_002, holdTime: '30s' } as const;
+/** A plain edit has the short turn, which does not wait for the end of the old sessions. */
+const CHANGED = { localASN: 65_002 } as const;
 
 describe('BGP routing', function () {
   this.timeout(2 * MAX_ROLLOUT_MS);
@@ -100,6 +100,7 @@ describe('BGP routing', function () {
   });
 
   it('enables and disables BFD one zone at a time, without a denial', async () => {
+    // A new hold time gives the other kind of turn.
     const on = { ...CHANGED, livenessDetection: 'bfd', holdTime: '60s' };
     const profiles = (): unknown[] =>
       routers().flatMap((one) => one.neighbors.map(({ bfdProfile }) => bfdProfile));

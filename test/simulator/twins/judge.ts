@@ -52,15 +52,21 @@ export function judgeTwins(state: Simulation, twins: Twins): void {
 const periodOf = (faults: readonly Fault[], atMs: number): number =>
   faults.flatMap(({ fromMs, toMs }) => [fromMs, toMs]).filter((ms) => ms <= atMs).length;
 
-/** On a cloud, a move also takes two calls. Only a fault that outlasts a pause may cause one. */
-function cloudTimeOfMoves({ shape }: Simulation, faults: readonly Fault[], atMs: number): number {
+/** Only a fault that outlasts a pause may cause a move, and only of an address on its node. */
+function causesOfMoves({ assisted, faults }: Twins, egressIP: string, atMs: number): number {
+  const hasHit = ({ node, fromMs, toMs }: Fault): boolean =>
+    assisted
+      .filter((sample) => sample.atMs >= fromMs - TICK_MS && sample.atMs <= Math.min(toMs, atMs))
+      .some(({ hosts }) => hosts.get(egressIP)?.includes(node));
   const lasting = faults.filter(({ fromMs, toMs }) => Math.min(toMs, atMs) - fromMs > MAX_PAUSE_MS);
-  return lasting.length * 2 * (shape.twins?.cloudCallMs ?? 0);
+  return lasting.filter(hasHit).length;
 }
 
 function compareTraffic(state: Simulation, twins: Twins, egressIP: string): void {
   const lostMs = new Map<number, number>();
   const seen = new Set<string>();
+  // On a cloud, a move also takes two calls.
+  const moveMs = 2 * (state.shape.twins?.cloudCallMs ?? 0);
   let inCloudMs = 0;
   for (const [index, sample] of twins.assisted.entries()) {
     const twin = twins.without[index];
@@ -72,7 +78,7 @@ function compareTraffic(state: Simulation, twins: Twins, egressIP: string): void
     seen.add(allowance ?? 'a move cost traffic');
     if (allowance !== undefined) continue;
     const isUnassigned = sample.hosts.get(egressIP)?.length === 0;
-    if (isUnassigned && inCloudMs < cloudTimeOfMoves(state, twins.faults, sample.atMs)) {
+    if (isUnassigned && inCloudMs < moveMs * causesOfMoves(twins, egressIP, sample.atMs)) {
       // Only a running manager can finish a move.
       if (sample.isManagerRunning) inCloudMs += TICK_MS;
       continue;
