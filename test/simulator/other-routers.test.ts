@@ -176,6 +176,22 @@ describe('an undo that a neighbor is slow to accept', () => {
   });
 });
 
+describe('a restart of bgp during a stop', () => {
+  it('keeps the proof that a router with the new settings works', async () => {
+    const racks = await routedRacks(ONE_RACK);
+    racks.edit({ holdSeconds: 30 });
+    while (racks.hops(SECOND) !== 'n1') await racks.state.run(1_000);
+    cutLink(racks, 'n4', SECOND);
+    await racks.pass(10);
+    assert.match(racks.applied().message, /n4 has got no session/);
+    const { length } = racks.state.writes;
+    racks.state.processes.kill('bgp');
+    await racks.pass(10);
+    assert.match(racks.applied().message, /n4 has got no session/);
+    assert.equal(racks.state.writes.length, length);
+  });
+});
+
 describe('a mistyped ASN that passes the first router', () => {
   const faults = {
     'whose frr-k8s reports nothing': (racks: Racks) => {

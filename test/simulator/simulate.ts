@@ -84,7 +84,10 @@ async function untilQuiet(state: Simulation, limitMs: number): Promise<void> {
   const mayBeHeld = administrator?.isMistyped || administrator?.drained.size !== 0;
   const isQuick = state.shape.routing === 'named' && !mayBeHeld;
   const quietMs = isQuick ? QUIET_MS : LONG_QUIET_MS;
-  const isQuiet = (): boolean => scheduler.nowMs - (writes.at(-1)?.atMs ?? 0) >= quietMs;
+  // A neighbor that ends its wait changes the cluster, as a write does.
+  const changedMs = (): number =>
+    Math.max(writes.at(-1)?.atMs ?? 0, state.external?.frr.damping.lastReturnMs ?? 0);
+  const isQuiet = (): boolean => scheduler.nowMs - changedMs() >= quietMs;
   await state.run(QUIET_MS);
   while (state.failure === undefined && scheduler.nowMs < endMs) {
     if (isQuiet() && state.hasConverged()) return;

@@ -8,7 +8,7 @@ import { type FrrNeighbor, parseFrrSpec } from '../../../core/routing/frr-spec.t
 import type { Path } from '../../../core/routing/paths.ts';
 import { coverOf } from './cover.ts';
 import type { Draft } from './draft.ts';
-import { isUnchanged, owedNeighbors } from './neighbors.ts';
+import { owedNeighbors, sharersOfEdit } from './neighbors.ts';
 import { foreignObstacle, obstacleOf, replacesPeers } from './obstacles.ts';
 import { inFallback, type Progress } from './progress.ts';
 import { peersIn, type Scene } from './scene.ts';
@@ -27,13 +27,13 @@ export function reviewFallbacks(
     const partner = `partner/${node}`;
     const hadPartner = scene.times.has(partner) || scene.partnersOf(node).length > 0;
     if (hadPartner) scene.times.note(partner);
-    if (isRetryDue(scene, all, router)) {
+    if (isRetryDue(scene, router)) {
       leave(scene, router);
       progress.set(node, { state: 'Changing' });
       continue;
     }
     const isStopped = progress.get(node)?.lacks !== undefined;
-    if (!isStopped || !hadPartner || !isNeeded(scene, all, router) || !canFallBack(scene, router))
+    if (!isStopped || !hadPartner || !isNeeded(scene, router) || !canFallBack(scene, router))
       continue;
     fallBack(scene, router);
     progress.set(node, inFallback);
@@ -43,16 +43,22 @@ export function reviewFallbacks(
 const lostNeighbors = (scene: Scene, node: string): readonly string[] =>
   owedNeighbors(scene, node, scene.originsOf(node)).filter((peer) => !scene.reaches(node, peer));
 
+/** Whether a report since the router's last change shows the path. This outlasts a restart. */
+function isWitnessed({ state, times, config }: Scene, { node, peer, session }: Path): boolean {
+  const proof = `witnessed/${node}/${peer}/${editOf(config)}`;
+  if (!times.has(proof) && !state.reports.isReportedAnew(node, peer, session)) return false;
+  times.note(proof);
+  return true;
+}
+
 /** Whether the cluster, or a neighbor that the node has lost, has no other router in service. */
-function isNeeded(scene: Scene, all: readonly Target[], { node }: Outdated): boolean {
-  const { drained, reports } = scene.state;
-  // A router with the new settings may have the same mistake, and a report from before it.
-  const isProof = ({ node: other, peer, session }: Path): boolean =>
-    reports.isReportedAnew(other, peer, session);
+function isNeeded(scene: Scene, { node, targets }: Outdated): boolean {
+  // A router with the same mistake may still have a report from before it.
+  const sharesEdit = sharersOfEdit(scene, node, targets);
   const serves = (other: string, paths: readonly Path[]): boolean =>
     scene.ready.has(other) &&
-    !drained.has(other) &&
-    (paths.some(isProof) || isUnchanged(scene, all, other));
+    !scene.state.drained.has(other) &&
+    (!sharesEdit(other) || paths.some((path) => isWitnessed(scene, path)));
   if (!scene.partnersOf(node).some((other) => serves(other, scene.pathsOf(other)))) return true;
   return lostNeighbors(scene, node).some((peer) => {
     const others = scene.partnersOf(node, scene.objectsWith(peer));
@@ -106,7 +112,7 @@ function answersDueMs(scene: Scene, node: string): number {
  * A neighbor that refuses the old settings may expect the new ones by now. The node tries those
  * once for each such loss, so that it comes to rest if neither work.
  */
-function isRetryDue(scene: Scene, all: readonly Target[], router: Outdated): boolean {
+function isRetryDue(scene: Scene, router: Outdated): boolean {
   const { node, objects } = router;
   const { times, state } = scene;
   const retried = retriedWait(scene, node);
@@ -120,7 +126,7 @@ function isRetryDue(scene: Scene, all: readonly Target[], router: Outdated): boo
   if (!state.hasReached(answersDueMs(scene, node))) return false;
   if (hasSession && coverOf(scene, node) !== 'confirmed') return false;
   if (times.has(retried)) {
-    if (isNeeded(scene, all, router)) return false;
+    if (isNeeded(scene, router)) return false;
     // What has brought the other routers back may also have given this one its sessions.
     if (!times.isOver(`spared/${node}`, MAX_REPORT_DELAY_MS)) return false;
   }

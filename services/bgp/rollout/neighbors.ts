@@ -1,9 +1,9 @@
 /** Neighbors need not exchange routes, so a rollout judges each of them by its own sessions. */
 import { hasOwnTables } from '../../../core/rollout.ts';
+import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { hadNeighbor } from '../../../core/routing/turn-labels.ts';
 import type { Draft } from './draft.ts';
 import { peersIn, type Scene } from './scene.ts';
-import { outdatedObjects, type Target } from './targets.ts';
 
 const readyPartners = (scene: Scene, node: string, peer: string): readonly string[] =>
   scene.partnersOf(node, scene.objectsWith(peer)).filter((other) => scene.ready.has(other));
@@ -51,19 +51,36 @@ export function owedNeighbors(
   return hasLostOne ? [...had, ...peers.difference(former)] : had;
 }
 
-/** Whether the edit has not reached the router, which therefore cannot have its mistake. */
-export const isUnchanged = (scene: Scene, targets: readonly Target[], node: string): boolean =>
-  outdatedObjects(scene, targets, node).length > 0;
+interface WithSpec {
+  readonly spec: string;
+}
+
+/** Each value is there twice, with its neighbor and without, because peer groups share values. */
+function settingsIn(objects: readonly WithSpec[]): ReadonlySet<string> {
+  const settings = objects.flatMap(({ spec }) => {
+    const { routers, neighbors, bfdProfiles } = parseFrrSpec(spec);
+    const values = neighbors.flatMap(({ peer, session }) =>
+      Object.entries(session).flatMap((entry) => [entry, [peer, entry]]),
+    );
+    return [...routers.map(({ asn }) => asn), ...bfdProfiles, ...values];
+  });
+  return new Set(settings.map((setting) => JSON.stringify(setting)));
+}
+
+/** Tells which routers have a setting that is new for the node, and so may have its mistake. */
+export function sharersOfEdit(
+  scene: Scene,
+  node: string,
+  next: readonly WithSpec[],
+): (other: string) => boolean {
+  const edited = settingsIn(next).difference(settingsIn(scene.originsOf(node)));
+  return (other) => !edited.isDisjointFrom(settingsIn(scene.objectsOf(other)));
+}
 
 /** Whether other routers have this neighbor too, and none of them reaches it. */
-export function isDownForAll(
-  scene: Scene,
-  targets: readonly Target[],
-  node: string,
-  peer: string,
-): boolean {
+export function isDownForAll(scene: Scene, node: string, peer: string): boolean {
   const others = readyPartners(scene, node, peer).filter((one) => scene.turnOf(one) === undefined);
   if (others.some((other) => mayReach(scene, other, peer))) return false;
-  // A router with the same new settings may lack the neighbor for the same mistake.
-  return others.some((other) => isUnchanged(scene, targets, other) || scene.hasOldSettings(node));
+  const sharesEdit = sharersOfEdit(scene, node, scene.objectsOf(node));
+  return others.some((other) => !sharesEdit(other));
 }

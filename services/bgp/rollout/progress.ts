@@ -166,7 +166,7 @@ function progressOf(
       ? { state: 'Blocked', because: `the peers of ${node} cannot be replaced: ${peers.because}` }
       : { state: 'Changing', because: 'its peers are being replaced' };
   if (turn.families.length === 0) return undefined;
-  const progress = verification(scene, targets, { node, turn, objects, isOnTrial });
+  const progress = verification(scene, node, turn, objects, isOnTrial);
   // A node that has returned, or that a second edit has outdated, says nothing about the edit.
   if (outdated.length > 0) return progress && { state: 'Queued' };
   if (progress?.state === 'Stopped' && scene.consent === 'none')
@@ -199,18 +199,12 @@ function changing({ times, config }: Scene, node: string): Progress {
   return { state: 'Blocked', because };
 }
 
-interface Joined {
-  readonly node: string;
-  readonly turn: Turn;
-  readonly objects: readonly Draft[];
-  /** The turns of other routers rest on this one. */
-  readonly isOnTrial: boolean;
-}
-
 function verification(
   scene: Scene,
-  targets: readonly Target[],
-  { node, turn, objects, isOnTrial }: Joined,
+  node: string,
+  turn: Turn,
+  objects: readonly Draft[],
+  isOnTrial: boolean,
 ): Progress | undefined {
   const { state, times, config } = scene;
   const wait = `joined/${node}`;
@@ -231,7 +225,7 @@ function verification(
   // A neighbor that reboots long after a stop must not let the mistake through.
   const isStopFinal = state.nowMs - times.sinceMs(failedWait(scene, node)) > MAX_NOTICE_MS;
   const owed = owedNeighbors(scene, node, objects).filter(
-    (peer) => isStopFinal || !isDownForAll(scene, targets, node, peer),
+    (peer) => isStopFinal || !isDownForAll(scene, node, peer),
   );
   const suffices = (paths: readonly Path[]): boolean =>
     paths.length > 0 &&

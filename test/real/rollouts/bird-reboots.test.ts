@@ -20,7 +20,7 @@ describeBesideBird('a rolling reboot by the manual', (site) => {
   for (const round of ['first', 'second', 'third'])
     it(`costs no neighbor its route the ${round} time`, async () => {
       for (const node of ['worker-1', 'worker-2']) {
-        await sluice('drain', node, '--wait');
+        await sluice('drain', node, '--wait', '--timeout', '10m');
         await cordon(node, true);
         await site().rig.powerOff(node);
         await sleep(BOOT_MS);

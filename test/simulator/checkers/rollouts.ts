@@ -38,6 +38,9 @@ const restarts: readonly Step['kind'][] = [
 const hasSession = (state: Simulation, node: string): boolean =>
   establishedIn(state).some((session) => session.node === node && !session.peer.includes(':'));
 
+const isRefused = ({ external, scheduler }: Simulation, node: string): boolean =>
+  scheduler.nowMs < (external?.frr.damping.endMs(node) ?? 0);
+
 /** The routers that serve the same tables as the node. A cloud has only one table. */
 const withSameNeighbors = (state: Simulation, node: string): readonly string[] =>
   administratorOf(state).routers.filter(
@@ -94,6 +97,8 @@ const transients: readonly Transient[] = [
       // A router that was added during a mistake has nothing to restore, and waits for its turn.
       if (!connected.has(speaker) && !isCurrent(state, node)) return false;
       if (!isCurrent(state, node) && hasJustRestarted(state)) return false;
+      // With the right settings, only the neighbor decides when its wait after an error ends.
+      if (isCurrent(state, node) && isRefused(state, node)) return false;
       if (!isCurrent(state, node) && mayBeLastPath(state, node)) return false;
       const { isMistyped, cut } = administratorOf(state);
       const isHindered = isMistyped || cut.length > 0;

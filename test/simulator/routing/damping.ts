@@ -57,6 +57,12 @@ export class Damping {
     return Math.max(0, ...own.map(({ endMs }) => endMs));
   }
 
+  /** When the last wait ends for a session that its neighbor will then accept. */
+  get lastReturnMs(): number {
+    const right = this.#before.running.filter((session) => this.#view.agrees(session));
+    return Math.max(0, ...right.map((session) => this.#waits.get(keyOf(session))?.endMs ?? 0));
+  }
+
   nextEndMs(nowMs: number): number {
     const ends = [...this.#waits.values()].map(({ endMs }) => endMs);
     return Math.min(...ends.filter((endMs) => endMs > nowMs));
