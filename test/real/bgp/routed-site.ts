@@ -40,12 +40,13 @@ export const inOneGroup: readonly RigNode[] = [
   { name: 'worker-2', labels: inZoneA, address: '10.0.1.11', upstreams: [], guestOf: 'worker-1' },
 ];
 
-/** As `inOneGroup`, but the second neighbor runs BIRD. */
-export const besideBird: readonly RigNode[] = inOneGroup.map((node) => ({
-  ...node,
-  upstreams: node.upstreams.slice(0, 1),
-  birds: node.upstreams.slice(1),
-}));
+/** As `inOneGroup`, but the last neighbors run BIRD. */
+export const besideBirds = (count: 1 | 2): readonly RigNode[] =>
+  inOneGroup.map((node) => ({
+    ...node,
+    upstreams: node.upstreams.slice(0, -count),
+    birds: node.upstreams.slice(-count),
+  }));
 
 /** Settings of `spec.bgp`, and the ASNs of the neighbors. */
 interface Edit {

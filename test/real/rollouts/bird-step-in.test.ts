@@ -7,12 +7,16 @@ import { untilStopped } from './one-group.ts';
 
 const TYPO_MS = 420_000;
 const NOT_READY_AFTER_MS = 45_000;
-/** BIRD's longest wait, which the step-in begins anew, and the time for a reload and a session. */
-const MAX_RETURN_MS = 300_000 + 30_000;
+/**
+ * The step-in begins BIRD's longest wait anew. FRR 8.4 then restarts BFD with the first session,
+ * which costs BIRD's shortest wait. The rest is for a reload and a connection.
+ */
+const MAX_RETURN_MS = 300_000 + 60_000 + 30_000;
 /** Sluice has decided by then whether the router tries the new settings again. */
 const DECIDED_MS = 720_000;
 
-describeBesideBird('a typo and the death of the other router', (site) => {
+// A neighbor that accepts the router at once would keep it from trying the typo again.
+describeBesideBird('a typo and the death of the other router', 2, (site) => {
   steps();
   let stopped = '';
   let partner = '';
