@@ -11,7 +11,14 @@ function filesFor(url: string) {
   const profile = `region = eu-west-1\nendpoint_url = ${url}\nservices = own`;
   const services = ['ec2', 'sts'].map((name) => `${name} =\n  endpoint_url = ${url}`).join('\n');
   return {
-    '.aws/config': `[default]\n${profile}\n[profile work]\n${profile}\n[services own]\n${services}\n`,
+    '.aws/config': [
+      '[default]',
+      profile,
+      '[profile work]',
+      profile,
+      '[services own]',
+      services,
+    ].join('\n'),
     '.aws/credentials': `[default]\n${keys}\n[work]\n${keys}\n`,
     '.kube/config': JSON.stringify({
       clusters: [{ name: 'own', cluster: { server: url, 'insecure-skip-tls-verify': true } }],

@@ -19,7 +19,7 @@ describe('the environment of the tests', () => {
 
   it('keeps proxies, mirrors and authorities for downloads', () => {
     const downloads = {
-      HOME: '/home/user',
+      HOME: '/the/users/home',
       HTTPS_PROXY: 'http://proxy.example:3128',
       GOPROXY: 'https://go.example',
       npm_config_registry: 'https://npm.example',

@@ -46,7 +46,7 @@ function judge(state: Simulation, neighbor: string, before: Table | undefined): 
   return { hasRoute: hops.size > 0, routers };
 }
 
-/** Only drained routers have a session with the neighbor, which also has one that is not drained. */
+/** Only drained routers have a session with the neighbor, which also has another router. */
 function isWithdrawnInVain(state: Simulation, neighbor: string): boolean {
   const { routers, drained, settings } = administratorOf(state);
   const zone = settings.zones.find(({ neighbors }) => neighbors.includes(neighbor));
