@@ -253,7 +253,7 @@ export function asciiLine(text: string): string {
 }
 
 function shortLine(text: string): string {
-  const line = asciiLine(text.slice(0, MOST_SUMMARY + 1));
+  const line = asciiLine(text.slice(0, MOST_SUMMARY + 1).replaceAll('→', '->'));
   if (line.length <= MOST_SUMMARY) return line;
   return `${line.slice(0, MOST_SUMMARY - 3).replace(/\\(u[0-9a-f]{0,3})?$/, '')}...`;
 }

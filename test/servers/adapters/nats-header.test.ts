@@ -22,6 +22,12 @@ describe('the headers of a message', () => {
     });
   });
 
+  it('have an arrow that a plain client can read', () => {
+    const event: Event = { kind: 'NodeDeleted', name: 'a', uid: '' };
+    const headers = headersOf('watcher', { event, causes: [], summary: 'a → b' }, 'id', 0);
+    assert.equal(headers['Summary'], 'a -> b');
+  });
+
   it('escape line breaks and non-ASCII characters', () => {
     const summary = 'ist fort: ü\r\nX: y\u{1f30a}\t';
     const event: Event = { kind: 'NodeDeleted', name: 'a b%ü', uid: '' };

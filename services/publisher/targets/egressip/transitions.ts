@@ -119,7 +119,9 @@ function corrected(
   if (from === decided.to) return [];
   // It was requested there from the cloud, and the Event says why it could not stay.
   if (from === '' && egressIP.desired?.cloud === true) return [decided];
-  return [{ ...decided, from, because: decided.because || lost.because }];
+  // The address leaves the node of the status, and the lost transition has the reason for that.
+  const reasons = from === lost.from ? [lost.because, decided.because] : [decided.because];
+  return [{ ...decided, from, because: reasons.find(Boolean) ?? lost.because }];
 }
 
 /**
