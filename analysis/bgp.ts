@@ -18,6 +18,7 @@ import { networkSubnetsOf } from '../core/routing/networks.ts';
 import { nodesOf } from '../core/routing/node-choice.ts';
 import { ownFrrConfigurations } from '../core/routing/ownership.ts';
 import { readyNodes } from '../core/routing/paths.ts';
+import { shellWord } from '../core/shell.ts';
 import { sessionsOf, type SessionState } from '../services/bgp/conditions/sessions.ts';
 import { sharedName } from '../services/bgp/state/object.ts';
 import { type Group, groupsOf, missingLabels, namesOf } from '../services/bgp/groups/zones.ts';
@@ -268,12 +269,13 @@ function pausedStatusOf(snapshot: Snapshot): Partial<ResourceStatus> {
 const sessionAdvice =
   'Allow two minutes for frr-k8s to report a change. ' +
   'If it lasts, check the node, and address and ASN of the neighbors; ' +
-  'then run on the node: kubectl -n NAMESPACE ' +
-  "exec POD -c frr -- vtysh -c 'show bgp summary'.";
+  "then ask the node's pod of frr-k8s: kubectl -n NAMESPACE " +
+  "exec POD -c frr -- vtysh -c 'show bgp summary'";
+
+const LABEL_COMMAND = 'kubectl label node NODE LABEL';
 
 const routerAdvice =
-  'Correct the selector in the CUDNBgpConfig, or label the router nodes: ' +
-  'kubectl label node NODE LABEL.';
+  'Correct the selector in the CUDNBgpConfig, or label the router nodes: ' + LABEL_COMMAND;
 
 export const advice: Readonly<Record<string, string>> = {
   AdvertisementsBroken: 'Ask sluice why about the RouteAdvertisements that the message names.',
@@ -284,8 +286,8 @@ export const advice: Readonly<Record<string, string>> = {
   PatchFailed:
     'Check that Network.operator.openshift.io/cluster exists and that the publisher may patch it.',
   WaitingForFRR:
-    'Check the pods: kubectl -n NAMESPACE get pods -l app=frr-k8s -o wide. ' +
-    'At least one router node needs a ready one.',
+    'At least one router node needs a ready pod of frr-k8s. ' +
+    'See: kubectl -n NAMESPACE get pods -l app=frr-k8s -o wide',
   WaitingForNeighbors: 'See the condition AWSEndpointsDiscovered.',
   ReplacingSessions:
     'Wait: each router follows when the one before has its sessions back. ' +
@@ -311,7 +313,7 @@ export const advice: Readonly<Record<string, string>> = {
   AWSReconcileFailed:
     'Correct what the message names; if an action is not allowed, add it to the policy of ' +
     'the IAM role of aws-sync. Sluice retries by itself.',
-  NoSession: 'See sluice why cudnbgpconfig/cluster; a report can be two minutes old.',
+  NoSession: 'A report can be two minutes old. See: sluice why cudnbgpconfig/cluster',
   RoutersDown: 'Wait until these nodes have started, or repair them.',
   TooManyPrefixes: 'Advertise fewer networks, or use Layer2 networks, which need one prefix each.',
   NodesIncomplete: 'Check address, zone and providerID of the nodes that the message names.',
@@ -323,7 +325,7 @@ export const advice: Readonly<Record<string, string>> = {
   NamespaceNotReady:
     'Create a namespace with both labels; primary-user-defined-network can only be set when the ' +
     'namespace is created.',
-  WaitingForConfig: 'See kubectl get cudnbgpconfig cluster.',
+  WaitingForConfig: 'See kubectl get cudnbgpconfig cluster',
   CUDNFailed: 'Correct what the message names. Sluice retries by itself.',
   RAFailed: 'Check the status of the RouteAdvertisements cudn-bgp-route-advertisements.',
   OtherOperatorRuns: 'Read sluice diff, then scale that Deployment to 0 to let Sluice take over.',
@@ -342,7 +344,7 @@ export const advice: Readonly<Record<string, string>> = {
 /** Where it differs without a Network.operator. */
 const upstreamAdvice: Readonly<Record<string, string>> = {
   PatchFailed: 'Enable route advertisements in OVN-Kubernetes, and install their CRD.',
-  WaitingForFRR: `${advice['WaitingForFRR']} If frr-k8s runs elsewhere, set SLUICE_FRR_NAMESPACE.`,
+  WaitingForFRR: `If frr-k8s runs elsewhere, set SLUICE_FRR_NAMESPACE. ${advice['WaitingForFRR']}`,
 };
 
 /** Where it differs for v1beta1, which serves three clouds. */
@@ -358,25 +360,42 @@ const betaAdvice: Readonly<Record<string, string>> = {
   AWSReconcileFailed:
     'Correct what the message names; if an action is not allowed, grant it to aws-sync. ' +
     'Sluice retries by itself.',
-  NoSession: 'See sluice why bgpcloudconfiguration/cluster; a report can be two minutes old.',
+  NoSession: 'A report can be two minutes old. See: sluice why bgpcloudconfiguration/cluster',
   SubnetOverlap: 'Move its pods to a new BGPRouting with a free subnet, or move the other network.',
-  WaitingForConfig: 'See kubectl get bgpcloudconfiguration cluster.',
+  WaitingForConfig: 'See kubectl get bgpcloudconfiguration cluster',
   RAFailed: 'Check the status of the RouteAdvertisements.',
 };
 
-/** '' where there is nothing to do. `missing` are the labels of routers that no node has. */
-export function adviceOn(
-  condition: Condition,
-  missing: string,
-  { frrNamespace, isUpstream }: Pick<State, 'frrNamespace' | 'isUpstream'>,
-  api?: Api,
-): string {
+/** A longer command would be hard to edit. The next answer names the other groups. */
+const MAX_LABEL_COMMANDS = 6;
+
+/** One command for each peer group without a router, with all labels that a node needs there. */
+function labelCommands(state: State): string {
+  const { config } = state;
+  if (config === undefined) return LABEL_COMMAND;
+  const groups = config.aws === undefined ? (groupsOf(state, config) ?? []) : [];
+  const empty = groups.filter((group) => nodesOf(state, group).length === 0);
+  const selectors = empty.length > 0 ? empty : [{ matchLabels: config.routerNodeSelector }];
+  return selectors
+    .slice(0, MAX_LABEL_COMMANDS)
+    .map(({ matchLabels }, index) => {
+      const labels = Object.entries(matchLabels).map((label) => shellWord(label.join('=')));
+      return `kubectl label node NODE${selectors.length > 1 ? index + 1 : ''} ${labels.join(' ')}`;
+    })
+    .join(' && ');
+}
+
+/** '' where there is nothing to do. */
+export function adviceOn(condition: Condition, state: State, api?: Api): string {
+  const { frrNamespace, isUpstream } = state;
   const { status, reason } = fromApi(api, condition);
   const good = isProblemWhenTrue(condition) ? 'False' : 'True';
   if (status === good || !Object.hasOwn(advice, reason)) return '';
   const special = (api && betaAdvice[reason]) ?? (isUpstream ? upstreamAdvice[reason] : undefined);
   const sentence = special ?? advice[reason] ?? '';
-  return sentence.replace('NAMESPACE ', `${frrNamespace} `).replace('LABEL', missing);
+  return sentence
+    .replace('-n NAMESPACE ', `-n ${frrNamespace} `)
+    .replace(LABEL_COMMAND, () => labelCommands(state));
 }
 
 export function configViewOf(snapshot: Snapshot, id: string): ConfigView | undefined {
@@ -386,7 +405,6 @@ export function configViewOf(snapshot: Snapshot, id: string): ConfigView | undef
 
 /** What a person can do: a sentence each. */
 export function adviceFor(view: ConfigView | RoutingView, { bgp }: Snapshot): readonly string[] {
-  const missingLabels = 'missingLabels' in view ? view.missingLabels : '';
-  const advice = view.conditions.map((one) => adviceOn(one, missingLabels, bgp, view.api));
+  const advice = view.conditions.map((one) => adviceOn(one, bgp, view.api));
   return [...new Set(advice)].filter((sentence) => sentence !== '');
 }

@@ -225,8 +225,13 @@ export function bgpFinding(answers: Answers): Finding {
   const needed = [kinds.CUDNBgpConfig.plural, kinds.CUDNBgpRouting.plural];
   const missing = needed.filter((plural) => !served.includes(plural));
   if (missing.length === 0) return ok(check, 'installed');
-  return problem(check, `not installed: ${list(missing)}`, 'apply the files in helm/sluice/crds');
+  const crds = missing.map((plural) => `networking.openshift.io_${plural}`);
+  return problem(check, `not installed: ${list(missing)}`, crdAdvice(crds));
 }
+
+/** The folder also has a CRD of EgressIP, which must not replace that of the platform. */
+export const crdAdvice = (files: readonly string[]): string =>
+  `run: kubectl apply ${files.map((file) => `-f helm/sluice/crds/${file}.yaml`).join(' ')}`;
 
 /** A problem once a routing exists, and until then a warning: EgressIPs need none of this. */
 export function routingFeatureFindings(answers: Answers): readonly Finding[] {
@@ -284,7 +289,11 @@ function markPolicy(answers: Answers, setup: Setup): Finding {
   if (found.length === 0)
     return publisher === '' || way.isShadow
       ? ok(check, 'none yet; the chart installs one when Sluice assigns')
-      : problem(check, 'missing: anybody can write marks', 'helm upgrade with markPolicy.enabled');
+      : problem(
+          check,
+          'missing: anybody can write marks',
+          'set markPolicy.enabled=true in the chart',
+        );
   if (way.marks === 'built-in') return ok(check, 'exists; OVN-Kubernetes gives the marks');
   const advice = 'let the publisher write marks (docs/install/migration.md)';
   if (publisher === '')

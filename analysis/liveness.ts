@@ -35,7 +35,7 @@ export function livenessFindings({ bgp: state }: Snapshot): readonly Finding[] {
   const detail = `without BFD, ${cost}`;
   if (seconds <= MAX_FINE_SECONDS) return [ok(check, detail)];
   const field = config.api ? `the annotation ${settings.holdTime}` : 'spec.bgp.holdTime';
-  const bfd = hasBfd ? 'spec.bgp.livenessDetection to bfd, or ' : '';
-  const advice = `set ${bfd}${field} to 9s; that restarts the sessions (docs/guide/bgp.md)`;
+  const bfd = hasBfd ? ', or to 90s beside spec.bgp.livenessDetection: bfd' : '';
+  const advice = `set ${field} to 9s${bfd}; that restarts the sessions (docs/guide/bgp.md)`;
   return [{ check, state: 'warning', detail, advice }];
 }

@@ -17,7 +17,11 @@ import { type Transport, transportOf } from './bgp/routed/transport.ts';
 import { GATEWAY_REMEDY, interruptedRouters, LAYER2_LOSS } from './bgp/routed/turns.ts';
 import type { Snapshot } from './snapshot.ts';
 
-export { advertisedNetworkOf, advertisedNetworksWith } from './bgp/routed/networks.ts';
+export {
+  advertisedNetworkOf,
+  advertisedNetworksWith,
+  unadvertisedNetworksWith,
+} from './bgp/routed/networks.ts';
 export type { Forwarding };
 
 export interface Route {

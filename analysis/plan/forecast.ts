@@ -119,6 +119,7 @@ class Predicted extends Snapshot {
 /** A problem of several EgressIPs is new if it is new for one of them. */
 function keysOf(problem: Problem): readonly string[] {
   const { kind, object, address = '', egressIPs = [], nodes = [] } = problem;
+  if (kind.isPerCause) return [problem.cause];
   if (kind.isPerNode) return nodes.map((node) => `${kind.reason} ${object} ${node}`);
   const objects = object.startsWith('egressip/') ? egressIPs : [object];
   return objects.map((one) => `${kind.reason} ${one} ${address}`);

@@ -111,6 +111,6 @@ const outlivingOf = (snapshot: Snapshot, nowMs: number): readonly Problem[] =>
       `${name} outlives claim ${textOfClaimKey(key)}, ` + `so ${harm}${failure && ` (${failure})`}`;
     const remedy =
       `${isOn ? 'let Sluice write' : 'switch claims on'}, ` +
-      `or run: kubectl delete egressip ${name}`;
+      `or release its pods (docs/guide/egress-ip.md) and run: kubectl delete egressip ${name}`;
     return { kind: OUTLIVES, object: `egressip/${name}`, cause, remedy, egressIPs: [name] };
   });

@@ -13,6 +13,7 @@ import { claimProblems } from './claims.ts';
 import { componentProblems, type Health } from './components.ts';
 import { egressRouteProblems } from './egress-routes.ts';
 import { gatewayModeProblems } from './gateway-mode.ts';
+import { gracefulRestartProblems } from './graceful-restart.ts';
 import { settingProblems } from './host-settings.ts';
 import { cloudProblems, ineligibleHostProblems } from './hosts.ts';
 import { mismatchProblems } from './mismatches.ts';
@@ -24,6 +25,7 @@ import type { Problem } from './problem.ts';
 import { REFUSED_PODS, refusedPodProblems } from './refused-pods.ts';
 import { routingProblems } from './routing.ts';
 import { transportProblems, untunnelledIn } from './transports.ts';
+import { unknownKeyProblems } from './unknown-keys.ts';
 
 export interface Diagnostic {
   /** What it checks. The words follow "not checked:". */
@@ -83,6 +85,7 @@ export const diagnostics: readonly Diagnostic[] = [
   },
   { subject: 'BGP routing', needs: ['nodes'], traits: [], find: routingProblems },
   { subject: 'BGP routing', needs: ['nodes'], traits: [], find: gatewayModeProblems },
+  { subject: 'BGP routing', needs: ['nodes'], traits: [], find: gracefulRestartProblems },
   { subject: 'outgoing traffic', needs: ['nodes'], traits: [], find: outgoingProblems },
   {
     subject: 'routes of egress IPs',
@@ -129,6 +132,7 @@ export const diagnostics: readonly Diagnostic[] = [
   { subject: 'Sluice itself', needs: ['components'], traits: [], find: namespaceListProblems },
   { subject: 'the budgets of claims', needs: [], traits: [], find: budgetProblems },
   { subject: 'claims', needs: [], traits: ['withoutClaim'], find: claimProblems },
+  { subject: 'annotations', needs: [], traits: ['withUnknownKeys'], find: unknownKeyProblems },
   {
     subject: 'Sluice itself',
     needs: ['components'],

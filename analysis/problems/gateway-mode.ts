@@ -2,6 +2,7 @@
 import { GATEWAY_CONFIG } from '../../core/annotations.ts';
 import { listOf, parseJson, property } from '../../core/json.ts';
 import { count } from '../../core/sentences.ts';
+import { isVrfLite } from '../bgp/advertisements/vrf.ts';
 import { advertisedNetworks, type Network } from '../bgp/routed/networks.ts';
 import { transportOf } from '../bgp/routed/transport.ts';
 import type { Snapshot } from '../snapshot.ts';
@@ -37,10 +38,9 @@ export function gatewayModeProblemsOf(
   snapshot: Snapshot,
   { object, advertisements }: Network,
 ): readonly Problem[] {
-  const asking = advertisements.find(
-    ({ spec }) => property(parseJson(spec), 'targetVRF') === 'auto',
-  );
-  if (asking === undefined || object === undefined) return [];
+  if (object === undefined) return [];
+  const asking = advertisements.find(({ spec }) => isVrfLite(object.name, parseJson(spec)));
+  if (asking === undefined) return [];
   const hasUplinks = listOf(property(parseJson(object.spec), 'uplinks')).length > 0;
   const isEvpn = transportOf(snapshot, object).transport === 'EVPN';
   if (hasUplinks || isEvpn || !showsSharedGateway(snapshot)) return [];

@@ -61,7 +61,7 @@ function conditionProblems(snapshot: Snapshot): readonly Problem[] {
 function maintenanceProblems(snapshot: Snapshot): readonly Problem[] {
   return maintenanceOf(snapshot).map(({ node, state, addresses }) => {
     const cause = `${node} is ${state}, but still has ${count(addresses, 'address', 'addresses')}`;
-    const remedy = `run sluice drain ${node}, or set SLUICE_DRAIN_ON=cordon`;
+    const remedy = `set config.SLUICE_DRAIN_ON=cordon in the chart, or run: sluice drain ${node}`;
     return state === 'drained'
       ? about(DRAINING, node, cause)
       : about(CORDONED, node, `${cause}: a cordon moves no address`, remedy);

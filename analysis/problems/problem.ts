@@ -36,6 +36,8 @@ export interface Kind {
   readonly isUnsafe?: true;
   /** A plan causes it also where it only adds a node to it. */
   readonly isPerNode?: true;
+  /** An object can have several, and a plan causes each that has a new cause. */
+  readonly isPerCause?: true;
   /** A plan takes it for mended, so each plan warns of it. */
   readonly misleadsPlan?: true;
 }

@@ -38,17 +38,16 @@ const ROUTER_UNREACHABLE: Kind = {
 export function routingProblems(snapshot: Snapshot): readonly Problem[] {
   const config = configView(snapshot);
   const configs = [config, config?.other].filter((one) => one !== undefined);
-  const labels = config?.missingLabels ?? '';
   const routers = wrongRouters(snapshot);
   const routings = routingViews(snapshot);
   const on = (routing?: RoutingView) => (problem: Problem) =>
     problem.kind.severity === 'problem' ? { ...problem, nodes: routers(routing) } : problem;
   return [
     ...configs.flatMap((one) =>
-      statusProblems(snapshot, `${configTopic(one)}/cluster`, one, labels).map(on()),
+      statusProblems(snapshot, `${configTopic(one)}/cluster`, one).map(on()),
     ),
     ...routings.flatMap((one) =>
-      statusProblems(snapshot, `${routingTopic(one)}/${one.name}`, one, labels).map(on(one)),
+      statusProblems(snapshot, `${routingTopic(one)}/${one.name}`, one).map(on(one)),
     ),
     ...(config === undefined ? [] : sessionProblems(snapshot.bgp, config)),
     ...(config === undefined ? [] : unreachableRouters(snapshot.bgp, config, routings)),
@@ -58,27 +57,39 @@ export function routingProblems(snapshot: Snapshot): readonly Problem[] {
 const isBad = (one: Condition): boolean =>
   one.status === (isProblemWhenTrue(one) ? 'True' : 'False');
 
-const isOutage = (condition: Condition | undefined): boolean =>
-  condition?.reason === 'ZoneDown' || condition?.reason === 'NoSession';
+/** With these reasons, the config explains the sessions and the routings that do not work. */
+const rootReasons: readonly string[] = [
+  'ZoneDown',
+  'NoSession',
+  'NoRouterNodes',
+  'WaitingForConfig',
+];
+
+const hasNoSession = (status: ResourceStatus | ConfigView): boolean =>
+  'zones' in status &&
+  status.phase !== 'Ready' &&
+  status.zones.every(({ sessions }) => sessions.every(({ state }) => state !== 'established'));
 
 function statusProblems(
   snapshot: Snapshot,
   object: string,
   status: ResourceStatus,
-  missingLabels: string,
 ): readonly Problem[] {
   const { phase, api, sinceMs } = status;
   // `outgoing.ts` reports these nodes.
   const conditions = status.conditions.filter(({ type }) => type !== 'AllNodesAdvertised');
   const isConfig = object.startsWith(`${configTopic(status)}/`);
   const problemOf = (kind: Kind, state: string, condition: Condition | undefined): Problem => {
-    const advice = condition ? adviceOn(condition, missingLabels, snapshot.bgp, api) : '';
+    const advice = condition ? adviceOn(condition, snapshot.bgp, api) : '';
+    const isExplained =
+      rootReasons.includes(condition?.reason ?? '') ||
+      (kind.severity === 'problem' && hasNoSession(status));
     return {
       kind,
       object,
       cause: `${object} is ${state}${condition?.message ? `: ${condition.message}` : ''}`,
       ...(condition && { specificReason: condition.reason }),
-      ...(isOutage(condition) && { root: `${configTopic(status)}/cluster` }),
+      ...(isExplained && { root: `${configTopic(status)}/cluster` }),
       ...(advice !== '' && { remedy: halfSentence(advice) }),
       ...(sinceMs > 0 && { sinceMs }),
     };

@@ -2,10 +2,12 @@
 import { sleep } from '../../adapters/clock.ts';
 import type { Options } from '../../adapters/command-line.ts';
 import { type OpenCluster, openCluster } from '../../adapters/kubernetes/cluster.ts';
+import type { NatsLog } from '../../adapters/nats/log.ts';
 import {
   bgpFinding,
   checkedPaths,
   clusterFindings,
+  crdAdvice,
   type Finding,
   ok,
   platformOf,
@@ -181,12 +183,12 @@ async function claimsFinding(cluster: OpenCluster, signal: AbortSignal): Promise
   const answer = await cluster.get(`/apis/${kinds.EgressIPClaim.apiVersion}`, signal);
   if (answer.status !== 200 && answer.status !== 404) return unread('claims', answer);
   const served = listOf(property(answer.body, 'resources')).map((one) => property(one, 'name'));
-  const missing = [kinds.EgressIPRange, kinds.EgressIPClaim]
-    .filter(({ plural }) => !served.includes(plural))
-    .map(crdOf);
-  return missing.length === 0
-    ? ok('claims', 'the CRDs of ranges and claims are installed')
-    : problem('claims', `missing CRDs: ${missing.join(', ')}`, 'install them from the chart');
+  const missing = [kinds.EgressIPRange, kinds.EgressIPClaim].filter(
+    ({ plural }) => !served.includes(plural),
+  );
+  if (missing.length === 0) return ok('claims', 'the CRDs of ranges and claims are installed');
+  const advice = crdAdvice(missing.map(({ plural }) => `sluice.dev_${plural}`));
+  return problem('claims', `missing CRDs: ${missing.map(crdOf).join(', ')}`, advice);
 }
 
 const containersOf = ({ pods }: Release): readonly unknown[] =>
@@ -237,7 +239,10 @@ async function inRelease(
   const hasServer = Boolean(options['server'] || terminal.env['NATS_URL']);
   if ('missing' in release && !hasServer) return [found];
   try {
-    return [found, ...(await withLog(options, terminal, (log) => logFindings(log, terminal)))];
+    const namespace = 'missing' in release ? 'NAMESPACE' : release.namespace;
+    const read = (log: NatsLog): Promise<readonly Finding[]> =>
+      logFindings(log, terminal, namespace);
+    return [found, ...(await withLog(options, terminal, read))];
   } catch (error) {
     const failure = asFailure(error);
     if (failure === undefined) throw error;

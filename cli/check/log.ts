@@ -24,12 +24,14 @@ import { clockFinding } from './clocks.ts';
 import { connectorFindings } from './connector.ts';
 import { webhookFindings } from './webhook.ts';
 
+/** `namespace` is that of the release, for the commands in the advice. */
 export async function logFindings(
   log: NatsLog,
   { nowMs, signal }: Terminal,
+  namespace: string = 'NAMESPACE',
 ): Promise<readonly Finding[]> {
   const [streams, { all }, services] = await Promise.all([
-    streamFinding(log),
+    streamFinding(log, namespace),
     componentsNow(log, nowMs, signal),
     log.servicesNow(signal),
   ]);
@@ -48,8 +50,8 @@ export async function logFindings(
   const snapshot = new Snapshot({ excluded: undefined }, [...facts, ...way]);
   return [
     streams,
-    ...all.map(componentFinding),
-    versionFinding(all),
+    ...all.map((one) => componentFinding(one, namespace)),
+    versionFinding(all, namespace),
     clockFinding({ renewedMs: Math.max(...renewals), components: all, facts }, nowMs()),
     ...(isCurrent ? [probeFinding(facts.map(({ event }) => event))] : []),
     ...(isCurrent ? [placementFinding(snapshot), ...markFindings(snapshot, nowMs())] : []),
@@ -59,7 +61,9 @@ export async function logFindings(
   ];
 }
 
-async function streamFinding(log: NatsLog): Promise<Finding> {
+const seePods = (namespace: string): string => `see: kubectl -n ${namespace} get pods -o wide`;
+
+async function streamFinding(log: NatsLog, namespace: string): Promise<Finding> {
   const check = 'event log';
   const all = await log.streamHealth();
   const bad = all.filter(({ state }) => state !== 'ok');
@@ -86,7 +90,7 @@ async function streamFinding(log: NatsLog): Promise<Finding> {
   }
   if (late.length > 0) {
     const detail = list(late.map((one) => `${one.stream}: ${one.current} of ${one.copies} copies`));
-    const advice = 'one more lost NATS pod would stop Sluice: kubectl get pods';
+    const advice = `one more lost NATS pod would stop Sluice; ${seePods(namespace)}`;
     return { check, state: 'problem', detail, advice };
   }
   const copies = count(all[0]?.copies ?? 0, 'copy', 'copies');
@@ -94,17 +98,18 @@ async function streamFinding(log: NatsLog): Promise<Finding> {
   return { check, state: 'ok', detail, advice: '' };
 }
 
-function componentFinding(one: ComponentNow): Finding {
+function componentFinding(one: ComponentNow, namespace: string): Finding {
   const check = one.component;
   const isFine = one.state === 'running';
   const advice = isFine
     ? ''
-    : `kubectl logs deploy/sluice-${one.component} (docs/operate/troubleshooting.md)`;
+    : 'follow docs/operate/troubleshooting.md, and see: ' +
+      `kubectl -n ${namespace} logs --prefix -l app.kubernetes.io/component=${one.component}`;
   return { check, state: isFine ? 'ok' : 'problem', detail: stateText(one), advice };
 }
 
 /** Components of several versions are normal during an upgrade only. */
-function versionFinding(all: readonly ComponentNow[]): Finding {
+function versionFinding(all: readonly ComponentNow[], namespace: string): Finding {
   const check = 'versions';
   const running = new Set(all.flatMap(({ copies }) => copies.map((copy) => copy.version)));
   if (running.size === 0) return { check, state: 'unknown', detail: 'nothing runs', advice: '' };
@@ -114,7 +119,7 @@ function versionFinding(all: readonly ComponentNow[]): Finding {
       check,
       state: 'problem',
       detail,
-      advice: 'finish the upgrade: kubectl rollout status',
+      advice: `finish the upgrade; ${seePods(namespace)}`,
     };
   const advice = running.has(version) ? '' : 'use the program of the same version';
   return { check, state: advice === '' ? 'ok' : 'problem', detail, advice };

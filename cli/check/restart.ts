@@ -21,7 +21,7 @@ export function restartFindings(release: Release, settings: unknown): readonly F
     warning(
       'restart of NATS',
       'a restart is due, and will erase the history, because NATS has no volume',
-      `when it suits you, run ${archive}, then restart it (docs/install/upgrade.md)`,
+      `restart it when it suits you (docs/install/upgrade.md), but first run: ${archive}`,
     ),
   ];
 }

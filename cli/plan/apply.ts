@@ -166,7 +166,7 @@ function nodeAfter(known: Node | undefined, object: KubeObject): Node {
   const conditions = status['conditions'] ?? [{ type: 'Ready', status: 'True' }];
   const given = nodeOf({ ...object, status: { ...status, conditions } });
   if (known === undefined) return given;
-  const { cordoned: _, ...kept } = known;
+  const { cordoned: _, unknownKeys: __, ...kept } = known;
   return {
     ...kept,
     labels: given.labels,
@@ -176,6 +176,7 @@ function nodeAfter(known: Node | undefined, object: KubeObject): Node {
     ready: known.ready && given.ready,
     drainReason: given.drainReason || observedDrain(known),
     ...(given.cordoned && { cordoned: true }),
+    ...(given.unknownKeys && { unknownKeys: given.unknownKeys }),
   };
 }
 

@@ -3,6 +3,7 @@ import { dirname, resolve, sep } from 'node:path';
 import { changesHandWritten, handWrittenKinds, loggedHandWritten } from '../../analysis/plan.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
+import { shellWord } from '../../core/shell.ts';
 import { type Files, planned } from './file.ts';
 import { keyOf, type ReadLive } from './live.ts';
 
@@ -48,16 +49,14 @@ export async function leftOut(
   });
 }
 
-/** The name of a file as one word for a shell. */
-const quoted = (path: string): string =>
-  /^[\w./][\w./-]*$/.test(path) ? path : `'${path.replaceAll("'", `'\\''`)}'`;
-
 /** How to get the objects that this one stands for; undefined = none of them is ours. */
 function renderingOf(other: Other, paths: readonly string[]): string | undefined {
   const { kind, apiVersion, object, file } = other;
   const render = (command: string): string => `render it: ${command} | sluice plan -f -`;
   if (apiVersion.startsWith('kustomize.config.k8s.io/'))
-    return isPlain(other, paths) ? undefined : render(`kubectl kustomize ${quoted(dirname(file))}`);
+    return isPlain(other, paths)
+      ? undefined
+      : render(`kubectl kustomize ${shellWord(dirname(file))}`);
   if (apiVersion.startsWith('kustomize.toolkit.fluxcd.io/')) {
     const alters = ['patches', 'postBuild', 'components'].some((key) =>
       property(object, 'spec', key),
@@ -66,7 +65,7 @@ function renderingOf(other: Other, paths: readonly string[]): string | undefined
   }
   const { metadata: _, ...content } = object;
   if (!wrapsOurs(Object.values(content))) return undefined;
-  if (kind === 'Template') return render(`oc process --local -f ${quoted(file)}`);
+  if (kind === 'Template') return render(`oc process --local -f ${shellWord(file)}`);
   if (apiVersion.startsWith('policy.open-cluster-management.io/'))
     return 'render it with policytools template-resolver, and plan each objectDefinition';
   return 'render the objects that it contains, and plan those';

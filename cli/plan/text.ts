@@ -9,6 +9,7 @@ import type {
 } from '../../analysis/plan.ts';
 import type { Problem } from '../../analysis/problems.ts';
 import { BUILT_IN, count, list, NONE, printable } from '../../core/sentences.ts';
+import { withFullStop } from '../../core/shell.ts';
 import type { Failover } from '../../core/ways.ts';
 import { table } from '../shared/table.ts';
 
@@ -92,7 +93,7 @@ export function problemText(problems: readonly Problem[]): string {
       .slice(0, MOST_PROBLEMS)
       .map(
         ({ kind, cause, remedy }) =>
-          `${kind.severity === 'problem' ? 'Not safe' : 'Warning'}: ${cause}.` +
+          `${kind.severity === 'problem' ? 'Not safe' : 'Warning'}: ${withFullStop(cause)}` +
           ((kind.topic === 'CLAIMS' || kind.showsRemedy) && remedy ? ` To do: ${remedy}` : ''),
       ),
     ...(all.length > MOST_PROBLEMS

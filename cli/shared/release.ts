@@ -2,6 +2,7 @@
 import type { OpenCluster } from '../../adapters/kubernetes/cluster.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
+import { shellWord } from '../../core/shell.ts';
 import { exit, Failure } from './failure.ts';
 
 /** From the options; '' = any. */
@@ -106,11 +107,13 @@ export function refusal({ status, message }: KubeAnswer, namespace: string): Fai
     );
   if (status !== 403) return new Failure(exit.unavailable, `the Kubernetes API: ${message}`);
   const [, user = 'YOU'] = /User "([^"]+)"/.exec(message) ?? [];
-  const binding = `create rolebinding sluice-readers --role=sluice-reader --user=${user}`;
+  // Each user gets a binding, because kubectl creates none whose name exists.
+  const name = shellWord(`sluice-reader-${user.replaceAll(/[/%]/g, '-')}`);
+  const binding = `create rolebinding ${name} --role=sluice-reader --user=${shellWord(user)}`;
   return new Failure(
     exit.unavailable,
     message,
-    'The chart has a Role that allows it; an administrator can grant it: ' +
+    'The chart has a Role that allows it. For a release named sluice, an administrator can run: ' +
       `kubectl -n ${namespace} ${binding}`,
   );
 }

@@ -1,5 +1,6 @@
 /** Prints tables in the style of kubectl: upper-case heads, no borders. */
 import { printable } from '../../core/sentences.ts';
+import { lastCommandOf } from '../../core/shell.ts';
 import type { Paint } from './terminal.ts';
 
 export interface Style {
@@ -52,10 +53,12 @@ function linesOf(
   return [head, ...rest.map((text) => ' '.repeat(indent) + text)];
 }
 
-/** Breaks a text between words; a longer word gets a line of its own. */
+/** Breaks a text between words; a longer word gets a line of its own. A command is one word. */
 export function wrap(text: string, width: number): readonly string[] {
   const lines: string[] = [];
-  for (const word of text.split(' ')) {
+  const command = lastCommandOf(text);
+  const words = text.slice(0, text.length - command.length).split(' ');
+  for (const word of command === '' ? words : words.with(-1, command)) {
     const line = lines.at(-1);
     if (line === undefined || lengthOf(line) + 1 + lengthOf(word) > width) lines.push(word);
     else lines[lines.length - 1] = `${line} ${word}`;

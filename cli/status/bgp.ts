@@ -29,7 +29,8 @@ export function bgpReportOf(snapshot: Snapshot): BgpReport | undefined {
 /** `Configuring (Applying)`. */
 export function phaseText(status: ResourceStatus): string {
   const reason = mainCondition(status)?.reason ?? '';
-  return `${status.phase || 'not decided yet'}${reason === '' ? '' : ` (${reason})`}`;
+  const phase = status.phase || 'not decided yet';
+  return reason === '' || reason === phase ? phase : `${phase} (${reason})`;
 }
 
 /** `Ready for 2h, 6 of 6 sessions established; 1 of 2 networks is not Ready`. */

@@ -21,6 +21,7 @@ import {
 import type { Condition, Resource } from '../../core/events/bgp.ts';
 import { didYouMean } from '../../core/names.ts';
 import { printable } from '../../core/sentences.ts';
+import { withFullStop } from '../../core/shell.ts';
 import { bgpIsOff, exit, Failure } from '../shared/failure.ts';
 import { parseObjectName } from '../shared/object-name.ts';
 import { readSnapshot } from '../shared/read-snapshot.ts';
@@ -120,9 +121,9 @@ function textOf(
   const message = mainCondition(view)?.message;
   const because = message ? `: ${printable(message)}` : '';
   return [
-    `${kind}/${name} is ${phaseText(view)}${since}${because}.\n${about}`,
+    `${withFullStop(`${kind}/${name} is ${phaseText(view)}${since}${because}`)}\n${about}`,
     conditionTable(view.conditions),
-    advice.length === 0 ? '' : `What to do: ${advice.join(' ')}\n`,
+    advice.length === 0 ? '' : `What to do: ${advice.join('\n  ')}\n`,
     causes.length === 0 ? '' : `Because of:\n${causesTable(causes, nowMs)}`,
   ]
     .filter((part) => part !== '')

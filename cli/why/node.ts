@@ -127,8 +127,8 @@ function notesOf(answer: Answer): string {
     open && `Not as decided: ${unwrittenText(answer)}. See: sluice why ${open.egressIP}`,
     cordoned &&
       drainReason === '' &&
-      'It is cordoned, which moves no address. To move them: ' +
-        `sluice drain ${node} --wait, or set SLUICE_DRAIN_ON=cordon.`,
+      'It is cordoned, which moves no address. To move them, set config.SLUICE_DRAIN_ON=cordon ' +
+        `in the chart, or run: sluice drain ${node} --wait`,
   ];
   return notes.map((note) => (note ? `${printable(note)}\n` : '')).join('');
 }

@@ -8,11 +8,12 @@ import {
   type Route,
   type RoutedNetwork,
   routedNetwork,
+  unadvertisedNetworksWith,
 } from '../../analysis/routed.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import type { Namespace } from '../../core/events/selection.ts';
 import { list, printable } from '../../core/sentences.ts';
-import { exit } from '../shared/failure.ts';
+import { exit, Failure } from '../shared/failure.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { closingOf, closingText, findingLine, paragraph } from './closing.ts';
 import type { Pod } from './pod.ts';
@@ -42,7 +43,7 @@ export function whyRoutedAddress(
   terminal: Terminal,
 ): number | undefined {
   const networks = advertisedNetworksWith(snapshot, address);
-  if (networks.length === 0) return undefined;
+  if (networks.length === 0) return refuseUnadvertised(snapshot, address);
   const all = networks.map((network) => routedNetwork(snapshot, network, { addresses: [address] }));
   // Without components, only the EgressIPs can be unconfirmed, and no route depends on them.
   const unconfirmed =
@@ -62,6 +63,18 @@ export function whyRoutedAddress(
   if (!isFine) return exit.notFine;
   const isKnown = all.every((routed) => routed.routes !== undefined && routed.sessionsReported);
   return isKnown ? exit.fine : exit.outdated;
+}
+
+/** Throws Failure 1 if the address is in a network that has no route by design or by mistake. */
+function refuseUnadvertised(snapshot: Snapshot, address: string): undefined {
+  const names = unadvertisedNetworksWith(snapshot, address);
+  if (names.length === 0) return undefined;
+  const other = snapshot.knows('egressips') ? `no EgressIP lists ${address}; it` : address;
+  throw new Failure(
+    exit.notFine,
+    `${other} is an address for pods in network ${list(names)}, which nothing advertises`,
+    'To route it, let a RouteAdvertisements with PodNetwork select that network',
+  );
 }
 
 const forwardingTexts: Readonly<Record<Forwarding['state'], string>> = {

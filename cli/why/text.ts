@@ -31,11 +31,13 @@ const MAX_ROWS = 30;
 export function textOf(answer: Answer, all: boolean, nowMs: number): string {
   const { nodes, causes } = answer;
   const isGrouped = nodes.length > MAX_ROWS && !all;
+  // The reason for a wait may have changed since these events.
+  const causesHead = answer.assignment?.node === '' ? 'The wait began with' : 'Because of';
   const parts = [
     `${printable(headOf(answer, nowMs))}\n${routeText(answer)}${warningsText(answer.nodeWarnings)}`,
     nodes.length === 0 ? '' : isGrouped ? groupTable(nodes) : nodeTable(answer, nowMs),
     [nextText(answer), adviceText(answer)].filter((line) => line !== '').join(''),
-    causes.length === 0 ? '' : `Because of:\n${causesTable(causes, nowMs)}`,
+    causes.length === 0 ? '' : `${causesHead}:\n${causesTable(causes, nowMs)}`,
   ];
   return parts.filter((part) => part !== '').join('\n');
 }

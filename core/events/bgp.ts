@@ -2,6 +2,7 @@
  * Events about BGP routing: custom resources, managed objects, sessions, decisions and outcomes.
  */
 import type { Labels } from '../annotations.ts';
+import type { WithUnknownKeys } from './annotated.ts';
 import type { KubeEvent } from './kube-event.ts';
 import type { WriteFailure } from './write-failure.ts';
 
@@ -53,7 +54,7 @@ export interface AwsScope {
 }
 
 /** A CUDNBgpConfig as far as Sluice needs it (rule B3). */
-export interface BgpConfig {
+export interface BgpConfig extends WithUnknownKeys {
   readonly api?: Api;
   readonly name: string;
   readonly uid: string;
@@ -86,7 +87,7 @@ export interface BgpConfig {
 }
 
 /** A CUDNBgpRouting as far as Sluice needs it (rule B3). */
-export interface BgpRouting {
+export interface BgpRouting extends WithUnknownKeys {
   readonly api?: Api;
   readonly name: string;
   readonly uid: string;

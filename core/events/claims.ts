@@ -1,5 +1,6 @@
 /** Self-service: ranges of addresses, and the claims of tenants on them (ADR 78). */
 import type { Labels } from '../annotations.ts';
+import type { WithUnknownKeys } from './annotated.ts';
 import type { Condition } from './bgp.ts';
 import type { LabelSelector } from './label-selector.ts';
 
@@ -132,7 +133,7 @@ export interface HandOver {
   readonly claim: string;
 }
 
-export interface Range {
+export interface Range extends WithUnknownKeys {
   readonly name: string;
   readonly uid: string;
   readonly createdMs: number;
@@ -171,7 +172,7 @@ export interface Receipt {
   readonly addresses: readonly string[];
 }
 
-export interface Claim {
+export interface Claim extends WithUnknownKeys {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;

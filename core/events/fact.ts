@@ -4,6 +4,7 @@
  */
 import type { Labels } from '../annotations.ts';
 import type { DrainReason } from '../node-annotations.ts';
+import type { WithUnknownKeys } from './annotated.ts';
 import type { AwsFact } from './aws.ts';
 import type { BgpFact, ObservedCondition } from './bgp.ts';
 import type { ClaimFact, Owner } from './claims.ts';
@@ -16,7 +17,7 @@ import type { Beside } from '../ways.ts';
 export type { LabelSelector, Requirement } from './label-selector.ts';
 
 /** A Node as far as Sluice needs it (rule E3). */
-export interface Node {
+export interface Node extends WithUnknownKeys {
   readonly name: string;
   readonly uid: string;
   readonly labels: Labels;
@@ -47,7 +48,7 @@ export interface Item {
 }
 
 /** An EgressIP as far as Sluice needs it (rule E7). */
-export interface EgressIP {
+export interface EgressIP extends WithUnknownKeys {
   readonly name: string;
   readonly uid: string;
   /**

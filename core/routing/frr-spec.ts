@@ -43,6 +43,8 @@ export interface FrrNeighbor {
   readonly connectTime: string;
   readonly holdSeconds: number;
   readonly hasBfd: boolean;
+  /** frr-k8s takes this from any one object of a session, so it is no part of `session`. */
+  readonly hasGracefulRestart: boolean;
   /** This is the name of the Secret, or ''. frr-k8s ignores the namespace of the reference. */
   readonly passwordSecret: string;
   /** The prefixes that it gets. */
@@ -97,6 +99,7 @@ function readNeighbor(neighbor: JsonObject, localASN: number): FrrNeighbor {
     connectTime: textOf(neighbor['connectTime']),
     holdSeconds,
     hasBfd: Boolean(neighbor['bfdProfile']),
+    hasGracefulRestart: neighbor['enableGracefulRestart'] === true,
     passwordSecret,
     prefixes: listOf(property(neighbor, 'toAdvertise', 'allowed', 'prefixes')).map(textOf),
     localPrefs: localPrefsOf(neighbor),

@@ -4,7 +4,7 @@ import type { BgpConfig } from '../events/bgp.ts';
 import { isObject, parseJson } from '../json.ts';
 import { isNot } from '../sentences.ts';
 import type { BfdProfile } from './frr-spec.ts';
-import { type PrefixFilter, type PrefixRule, rangeOf } from './prefix-filter.ts';
+import { type PrefixFilter, type PrefixRule, rangeOf, ruleText } from './prefix-filter.ts';
 
 export const sessionAnnotations: readonly string[] = [ACCEPT_PREFIXES, BFD_PROFILE];
 export const MAX_ANNOTATION_LENGTH: number = 4_096;
@@ -63,10 +63,24 @@ function parseFilter(text: string): Parsed<PrefixFilter> {
   return { value: entries.flatMap((entry) => parseRule(entry) ?? []) };
 }
 
-const RULE: RegExp = /^(\S+)(?:\s+ge\s+([1-9]\d*))?(?:\s+le\s+([1-9]\d*))?$/;
+/** The value of the annotation that accepts what any of the filters does, if one can say that. */
+export function filterText(filters: readonly PrefixFilter[]): string | undefined {
+  if (filters.includes('all')) return 'all';
+  const rules = filters.flatMap((filter) => (filter === 'all' ? [] : filter));
+  const texts = rules.map((rule) =>
+    ruleText({ ...rule, prefix: rangeOf(rule)?.cidr.network ?? '' }),
+  );
+  const text = [...new Set(texts)].join(', ') || 'none';
+  const isValid = text.length <= MAX_ANNOTATION_LENGTH && parseFilter(text).value !== undefined;
+  return isValid ? text : undefined;
+}
+
+/** The bounds may come in either order, as in FRR. */
+const RULE: RegExp = /^(\S+)(?:\s+(ge|le)\s+[1-9]\d*)?(?:\s+(?!\2\s)[gl]e\s+[1-9]\d*)?$/;
 
 function parseRule(text: string): PrefixRule | undefined {
-  const [, prefix = '', ge, le] = RULE.exec(text) ?? [];
+  const prefix = RULE.exec(text)?.[1] ?? '';
+  const [ge, le] = [/\sge\s+(\d+)/, /\sle\s+(\d+)/].map((bound) => bound.exec(text)?.[1]);
   const bounds = { ...(ge && { ge: Number(ge) }), ...(le && { le: Number(le) }) };
   const cidr = rangeOf({ prefix, ...bounds })?.cidr;
   if (cidr === undefined) return undefined;

@@ -5,6 +5,7 @@ import { ClusterDiff } from '../../analysis/diff.ts';
 import { status } from '../../cli/status/status.ts';
 import { why } from '../../cli/why/why.ts';
 import { editOf } from '../../core/rollout.ts';
+import type { State } from '../../services/bgp/state/state.ts';
 import { BgpBench } from '../services/bgp/bench.ts';
 import { givenConfig, givenRouting, zones3 } from '../services/bgp/givens.ts';
 import { logOf, screenAt } from './stage.ts';
@@ -171,7 +172,10 @@ describe('a typo in routerNodeSelector', () => {
   it('is explained by sluice why, with the label that is missing', async () => {
     const { code, text } = await explain(await typo(), 'cudnbgpconfig/cluster');
     assert.equal(code, 1);
-    assert.match(text, /^What to do: .*kubectl label node NODE bgp-router=true\./m);
+    assert.match(
+      text,
+      /^What to do: .*kubectl label node NODE1 bgp-router=true \S+=us-east-1a && /m,
+    );
   });
 
   it('shows zones without a node once the sessions are closed', async () => {
@@ -211,9 +215,9 @@ describe('sluice why cudnbgprouting/NAME', () => {
 
   it('gives advice that fits the namespace of frr-k8s and the platform', () => {
     const advice = (reason: string, cluster: typeof openShift): string =>
-      adviceOn({ type: 'Any', status: 'False', reason, message: '' }, '', cluster);
+      adviceOn({ type: 'Any', status: 'False', reason, message: '' }, cluster as State);
     const upstream = { frrNamespace: 'frr', isUpstream: true };
-    assert.match(advice('WaitingForFRR', upstream), /-n frr get pods.*set SLUICE_FRR_NAMESPACE\.$/);
+    assert.match(advice('WaitingForFRR', upstream), /set SLUICE_FRR_NAMESPACE\..*-n frr get pods/);
     assert.match(advice('SessionsDown', upstream), /-n frr exec/);
     assert.match(advice('PatchFailed', upstream), /^Enable route advertisements/);
     assert.match(advice('PatchFailed', openShift), /^Check that Network\.operator/);
@@ -221,7 +225,7 @@ describe('sluice why cudnbgprouting/NAME', () => {
 
   it('gives advice on problems with AWS, also on conditions that are bad when True', () => {
     const advice = (type: string, status: 'True' | 'False', reason: string): string =>
-      adviceOn({ type, status, reason, message: '' }, '', openShift);
+      adviceOn({ type, status, reason, message: '' }, openShift as State);
     assert.match(advice('NodeInventoryComplete', 'False', 'NodesIncomplete'), /providerID/);
     assert.match(advice('CleanupBlocked', 'True', 'AWSReconcileFailed'), /IAM role/);
     assert.equal(advice('ZonesCovered', 'True', 'Covered'), '');

@@ -58,7 +58,7 @@ It would be placed if: worker-2 becomes ready and answers its probe; \
 or worker-3 answers its probe; \
 or worker-1 gets tier=production.
 
-Because of:
+The wait began with:
   assigner 3   10:14:20.016  egressip/prod-web  203.0.113.100 has no node: \
 worker-2 is not ready, worker-3 is unreachable; no other node matches tier=production
   ← watcher 9  10:14:20.012  probe/worker-3     3 probes lost

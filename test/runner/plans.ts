@@ -96,6 +96,7 @@ const longSearches: readonly string[] = [
 const features: readonly string[] = [
   'servers/cluster/{beside-assist,beside-pools,bgp-ready,cloud,direct,drain,first-write}.test.ts',
   'servers/cluster/{claims,claims-restore,nats,probes,replicas,shadow}.test.ts',
+  'servers/advice/**',
   'servers/clouds/moves.test.ts',
   'servers/cli/{pools-webhook,sluice,support-bundle-process,tail-follow}.test.ts',
 ];

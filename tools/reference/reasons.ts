@@ -59,6 +59,7 @@ const addresses: Remedies = {
   NoGateway: 'Correct the [settings of the node](../operate/troubleshooting.md#settings-of-nodes).',
   ReportedAsNodeAddress:
     'Correct the [settings of the node](../operate/troubleshooting.md#settings-of-nodes).',
+  UnknownAnnotation: 'Remove the annotation, or correct its key as the remedy says.',
   NoMatchingNamespace: 'Correct the selectors, or the labels of the namespaces.',
   UndefinedRequest:
     'End the overlap, or [make the nodes forget]' +
@@ -96,6 +97,7 @@ const claims: Remedies = {
 const routing: Remedies = {
   Degraded: 'See the specific reason below.',
   NotReady: 'See the specific reason below.',
+  SharedGracefulRestart: '[Switch it off](../guide/existing-bgp.md#graceful-restart).',
   SessionDown: 'See `SessionsDown`.',
   SessionNotReported: 'See `SessionsDown`.',
   NotAdvertised: 'Give the egress IP [a route](bgp.md#egress-ips-over-bgp).',
@@ -143,6 +145,7 @@ const plans: Remedies = {
   LastSessionClosed: 'Add another router or neighbor first.',
   FRRConfigurationConflict: 'Make the field that the message names equal in both objects.',
   FewerRoutesAccepted: 'Make sure that the new filter has the routes to all clients.',
+  FilterIncomplete: 'Copy the whole filter, unless the other object is meant to stay.',
   FilterOpened: 'Set the annotation sluice.dev/accept-prefixes, unless you mean it.',
   SessionsReset: 'Apply it when traffic may be interrupted.',
   RouteInterrupted: 'Apply it when traffic may be interrupted.',

@@ -63,3 +63,14 @@ export function isIn(range: Cidr | undefined, text: string): boolean {
 /** Networks in different VRFs can have the same address. */
 export const advertisedNetworksWith = (snapshot: Snapshot, address: string): readonly Network[] =>
   advertisedNetworks(snapshot).filter(({ cidrs }) => cidrs.some((cidr) => isIn(cidr, address)));
+
+/** The networks with this address that no RouteAdvertisements selects, as far as that is known. */
+export function unadvertisedNetworksWith(snapshot: Snapshot, address: string): readonly string[] {
+  if (!snapshot.knows('routeadvertisements')) return [];
+  const advertised = advertisedNetworks(snapshot).map(({ object }) => object);
+  return snapshot.bgp
+    .objectsOf('ClusterUserDefinedNetwork')
+    .filter((network) => !advertised.includes(network))
+    .filter((network) => shapeOf(network).cidrs.some((cidr) => isIn(cidr, address)))
+    .map(({ name }) => name);
+}

@@ -4,7 +4,7 @@ import { EGRESSIPS } from '../../../core/kinds.ts';
 export const DUMP_ADVICE: string = 'A dump needs: kubectl get nodes,egressips,namespaces -o yaml';
 
 /** Only the API server's own list names its kind when it is empty. */
-const EMPTY_LIST_ADVICE: string =
+export const EMPTY_LIST_ADVICE: string =
   'If the cluster has no EgressIP, ' + `add a file from: kubectl get --raw ${EGRESSIPS}`;
 
 export const NO_EGRESSIP_ADVICE: string = `${DUMP_ADVICE}. ${EMPTY_LIST_ADVICE}`;

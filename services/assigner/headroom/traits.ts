@@ -21,6 +21,7 @@ export const traits = {
   onImpairedNode: where(isOnImpairedNode),
   onIneligibleNode: where((state, egressIP) => ineligibleHostsOf(state, egressIP).length > 0),
   withoutClaim: where(lacksClaim),
+  withUnknownKeys: where((_, { observed }) => observed?.unknownKeys !== undefined),
   badlyMarked,
   mismatched: (state, mismatches) =>
     mismatches.flatMap(({ address }) => [...state.requesters.of(address)]),

@@ -6,7 +6,7 @@ import { list } from '../../../core/sentences.ts';
 import { type ConditionResult, failed, inProgress } from '../state/condition.ts';
 import { peersOf } from './draft.ts';
 import { retryAdvice } from './fallback.ts';
-import { conflictRemedy, conflictText, type ForeignConflict, isCertain } from './foreign.ts';
+import { conflictText, type ForeignConflict, isCertain } from './foreign.ts';
 import { passwordAdvice } from './passwords.ts';
 import { needsManualCheck, whyMoveIsHeld } from './moves.ts';
 import { type Progress, rolloutStates } from './progress.ts';
@@ -78,7 +78,7 @@ export function conflictCondition(
   scene: Scene,
   { conflicts, outdated, targets }: Rollout,
 ): ConditionResult | undefined {
-  const { config, times } = scene;
+  const { remedies, times } = scene;
   // Where the release of frr-k8s decides, a write that does not arrive shows its answer.
   const isDenied = ({ isRefused, node }: ForeignConflict): boolean =>
     isRefused &&
@@ -88,7 +88,7 @@ export function conflictCondition(
     .filter(({ node }) => !outdated.has(node))
     .find((one) => isCertain(one) || isDenied(one));
   if (conflict === undefined) return undefined;
-  const message = `${conflictText(conflict)}; ${conflictRemedy(config, conflict)}`;
+  const message = `${conflictText(conflict)}; ${remedies.remedyFor(conflict)}`;
   return failed(TYPE, failureReasons.FRRConfiguration, message);
 }
 

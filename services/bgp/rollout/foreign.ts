@@ -1,14 +1,22 @@
 /** The FRRConfigurations of others, such as MetalLB, and their conflicts with those of Sluice. */
-import { BFD_PROFILE, PASSWORD_SECRET } from '../../../core/annotations.ts';
-import { settings } from '../../../core/events/apis.ts';
-import type { BgpConfig, ManagedObject } from '../../../core/events/bgp.ts';
+import { canonicalAddress } from '../../../core/address.ts';
+import type { ManagedObject } from '../../../core/events/bgp.ts';
 import { parseJson } from '../../../core/json.ts';
 import type { RoutingFacts } from '../../../core/routing/facts.ts';
 import { type Conflict, conflictsOf } from '../../../core/routing/frr-merge.ts';
-import { type FrrSpec, parseFrrSpec, readFrrSpec } from '../../../core/routing/frr-spec.ts';
+import {
+  type BfdProfile,
+  type FrrNeighbor,
+  type FrrSpec,
+  parseFrrSpec,
+  readFrrSpec,
+} from '../../../core/routing/frr-spec.ts';
 import { isFrrName } from '../../../core/routing/managed-object.ts';
+import { nodesOf } from '../../../core/routing/node-choice.ts';
 import { isOurs } from '../../../core/routing/ownership.ts';
+import { DEFAULT_VRF, vrfName } from '../../../core/routing/sessions.ts';
 import { compile, type Selector } from '../../../core/selector.ts';
+import type { Group } from '../groups/zones.ts';
 
 interface Foreign {
   readonly name: string;
@@ -21,6 +29,18 @@ export interface ForeignConflict extends Conflict {
   readonly object: string;
   readonly node: string;
 }
+
+/** A neighbor that the config and another object both give to these nodes. */
+export interface SharedSession {
+  readonly object: string;
+  readonly nodes: readonly string[];
+  /** It has the settings of the other object. */
+  readonly neighbor: FrrNeighbor;
+  readonly profile: BfdProfile | undefined;
+}
+
+export const neighborsInDefaultVrf = ({ routers }: FrrSpec): readonly FrrNeighbor[] =>
+  routers.filter(({ vrf }) => vrfName(vrf) === DEFAULT_VRF).flatMap(({ neighbors }) => neighbors);
 
 /** MetalLB has an object for each node, so each is parsed only once. */
 const parsed = new WeakMap<ManagedObject, Foreign>();
@@ -52,6 +72,35 @@ export class ForeignObjects {
     return objects.filter(({ selector }) => selector.matches(labels));
   }
 
+  onAny(nodes: readonly string[]): readonly Foreign[] {
+    return this.#all.filter((object) => nodes.some((node) => this.on(node, [object]).length > 0));
+  }
+
+  sharedWith(groups: readonly Group[]): readonly SharedSession[] {
+    return groups.flatMap((group) => {
+      const peers = new Set(group.neighbors.map(({ address }) => canonicalAddress(address)));
+      const members = nodesOf(this.#facts, group);
+      return this.#all.flatMap((object) =>
+        neighborsInDefaultVrf(object.spec)
+          .filter(({ peer }) => peers.has(peer))
+          .map((neighbor) => ({
+            object: object.name,
+            nodes: members.filter((node) => this.on(node, [object]).length > 0),
+            neighbor,
+            profile: profileIn(object, neighbor.session['bfdProfile']),
+          }))
+          .filter(({ nodes }) => nodes.length > 0),
+      );
+    });
+  }
+
+  profileIn(object: string, name: string): BfdProfile | undefined {
+    return profileIn(
+      this.#all.find((one) => one.name === object),
+      name,
+    );
+  }
+
   conflicts(node: string, spec: string): readonly ForeignConflict[] {
     const against = (other: Foreign): readonly Conflict[] =>
       conflictsOf(parseFrrSpec(spec), other.spec);
@@ -68,50 +117,26 @@ export class ForeignObjects {
   }
 }
 
+const profileIn = (object: Foreign | undefined, name: string | undefined): BfdProfile | undefined =>
+  object?.spec.bfdProfiles.find((profile) => profile.name === name);
+
 export const isCertain = ({ unless }: Conflict): boolean => unless === undefined;
 
 /** Other clients choose these texts. */
 const MAX_QUOTED: number = 64;
 const quoted = (text: string): string => text.slice(0, MAX_QUOTED) || 'none';
 
+export const placeOf = ({ part, name }: Conflict): string =>
+  part === 'router'
+    ? `the router in the VRF ${quoted(name || 'default')}`
+    : `the ${part} ${quoted(name)}`;
+
 export function conflictText(conflict: ForeignConflict): string {
-  const { object, node, part, name, field, own, other, unless } = conflict;
-  const place =
-    part === 'router'
-      ? `the router in the VRF ${quoted(name || 'default')}`
-      : `the ${part} ${quoted(name)}`;
+  const { object, node, field, own, other, unless } = conflict;
   const values =
     field === 'password'
       ? 'has a password in its spec, and Sluice can only name a Secret'
       : `has ${field} ${quoted(other)} there, and ${quoted(own)} in the config`;
   const doubt = unless === undefined ? '' : `, unless ${unless}`;
-  return `FRRConfiguration ${object} conflicts on ${node}${doubt}: ${place} ${values}`;
-}
-
-/** Says how the two objects come to agree. */
-export function conflictRemedy(config: BgpConfig, conflict: ForeignConflict): string {
-  const { object, part, field, other } = conflict;
-  const isAboutBfd = part === 'BFD profile' || field === 'bfdProfile';
-  if (field === 'password')
-    return `use passwordSecret in ${object}, and name it in the annotation ${PASSWORD_SECRET}`;
-  if (field === 'bfdProfile' && other === '')
-    return `give ${object} the same profile, or set spec.bgp.livenessDetection to bgp-keepalive`;
-  if (isAboutBfd && config.aws === undefined)
-    return `use livenessDetection bfd, and copy that profile into the annotation ${BFD_PROFILE}`;
-  const setting = settingFor(config, conflict);
-  if (setting === undefined)
-    return `change ${field} in ${object}, because the config has no setting for it`;
-  return `set ${setting} to ${other === '' ? '""' : quoted(other)}`;
-}
-
-function settingFor({ api, aws }: BgpConfig, { part, field, other }: Conflict): string | undefined {
-  if (part === 'router') return 'spec.bgp.localASN';
-  if (field === 'holdTime' || field === 'connectTime')
-    return api === undefined ? `spec.bgp.${field}` : `the annotation ${settings[field]}`;
-  if (aws !== undefined) return undefined;
-  if (field === 'passwordSecret') return `the annotation ${PASSWORD_SECRET}`;
-  if (field === 'asn' && /^\d+$/.test(other)) return 'the remoteASN of that neighbor';
-  return field === 'ebgpMultiHop' && api !== undefined
-    ? 'ebgpMultiHop of that neighbor'
-    : undefined;
+  return `FRRConfiguration ${object} conflicts on ${node}${doubt}: ${placeOf(conflict)} ${values}`;
 }

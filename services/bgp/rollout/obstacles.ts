@@ -10,7 +10,7 @@ import { compile } from '../../../core/selector.ts';
 import { frrLabels } from '../state/object.ts';
 import { hasSettings } from '../groups/zones.ts';
 import type { Draft } from './draft.ts';
-import { conflictRemedy, conflictText, isCertain } from './foreign.ts';
+import { conflictText, isCertain } from './foreign.ts';
 import { adoptedPassword } from './passwords.ts';
 import { whyMoveIsHeld } from './moves.ts';
 import type { Progress } from './progress.ts';
@@ -82,8 +82,7 @@ export function foreignObstacle(
     consent === 'none' ? conflicts.filter((one) => !present.includes(conflictText(one))) : [];
   const conflict = conflicts.find(isCertain) ?? doubts[0];
   if (conflict === undefined) return undefined;
-  const detour = `take ${node} out of that object for its turn`;
-  const remedy = `${conflictRemedy(config, conflict)}, or ${detour}`;
+  const remedy = scene.remedies.remedyFor(conflict);
   const override = isCertain(conflict) ? '' : `; ${waysOut(config, false)}`;
   return {
     state: 'Blocked',

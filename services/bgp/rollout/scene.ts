@@ -18,6 +18,7 @@ import type { Turn } from '../../../core/routing/turn-labels.ts';
 import type { PendingTimes } from '../state/condition.ts';
 import type { KeptZone } from '../groups/kept-zones.ts';
 import type { State } from '../state/state.ts';
+import { ConflictRemedies } from './conflict-remedies.ts';
 import { Draft } from './draft.ts';
 import { ForeignObjects } from './foreign.ts';
 
@@ -31,6 +32,7 @@ export class Scene {
   /** The rollout leaves these objects alone. */
   readonly kept: ReadonlyMap<string, KeptZone>;
   readonly foreign: ForeignObjects;
+  readonly remedies: ConflictRemedies;
   readonly ready: ReadonlySet<string>;
   readonly paths: readonly Path[];
   readonly #pathsByNode: ReadonlyMap<string, readonly Path[]>;
@@ -50,6 +52,7 @@ export class Scene {
     this.consent = consentOf(config);
     this.drafts = draftsOf(state).filter(({ name }) => !kept.has(name));
     this.foreign = new ForeignObjects(state);
+    this.remedies = new ConflictRemedies(state, config, this.foreign);
     this.ready = readyNodes(state);
     this.paths = reportedPaths(state);
     this.#pathsByNode = Map.groupBy(this.paths, ({ node }) => node);

@@ -32,6 +32,7 @@ import {
   sessionAnnotations,
 } from '../../../core/routing/session-annotations.ts';
 import { isObjectName } from '../../../core/selector.ts';
+import { unknownKeysIn } from '../../../core/unknown-keys.ts';
 import { isReady } from './project.ts';
 
 export function configOf(object: KubeObject): BgpConfig {
@@ -40,6 +41,7 @@ export function configOf(object: KubeObject): BgpConfig {
   const holdTime = textOf(property(bgp, 'holdTime'));
   return {
     ...metadataOf(object),
+    ...unknownKeysIn(object.metadata),
     annotations: configAnnotationsOf(object),
     localASN: integerOf(property(bgp, 'localASN')),
     livenessDetection: textOf(property(bgp, 'livenessDetection')) || 'bgp-keepalive',
@@ -74,6 +76,7 @@ export function routingOf(object: KubeObject): BgpRouting {
   const network = property(object['spec'], 'network');
   return {
     ...metadataOf(object),
+    ...unknownKeysIn(object.metadata),
     network: textOf(property(network, 'name')),
     subnets: listOf(property(network, 'subnets')).map(String),
     status: observedStatusOf(object['status']),

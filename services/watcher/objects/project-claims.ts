@@ -23,6 +23,7 @@ import { isObject, listOf, property, textOf } from '../../../core/json.ts';
 import { integerOf, parseDuration, parseTimeMs } from '../../../core/kube-object.ts';
 import { atMost, omitted } from '../../../core/limits.ts';
 import type { KubeObject } from '../../../core/ports.ts';
+import { unknownKeysIn } from '../../../core/unknown-keys.ts';
 import { isEmpty } from '../selection/selectors.ts';
 import { limitedSelectorOf } from './project.ts';
 
@@ -42,6 +43,7 @@ export function rangeOf({ metadata, spec, status }: KubeObject): Range {
   const nodes = property(spec, 'egressNodeSelector');
   return {
     ...identityOf(metadata),
+    ...unknownKeysIn(metadata),
     groups: groupsOf(listOf(property(spec, 'groups'))),
     namespaceSelector: isObject(namespaces) ? limitedSelectorOf(namespaces) : noNamespace,
     maxPerNamespace: integerOf(property(spec, 'maxPerNamespace') ?? 1),
@@ -68,6 +70,7 @@ export function claimOf(
   const pods = limitedSelectorOf(property(spec, 'podSelector') ?? {});
   return {
     ...identityOf(metadata),
+    ...unknownKeysIn(metadata),
     namespace: textOf(property(metadata, 'namespace')),
     namespaceUid: namespace?.uid ?? '',
     namespaceLabels: namespace?.labels ?? {},

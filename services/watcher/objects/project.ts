@@ -30,6 +30,7 @@ import {
 import { atMost, cut, MOST_LABELS, omitted, textOrOmission } from '../../../core/limits.ts';
 import { drainReasonOf } from '../../../core/node-annotations.ts';
 import type { KubeObject } from '../../../core/ports.ts';
+import { unknownKeysIn } from '../../../core/unknown-keys.ts';
 import { isEmpty, type Selecting } from '../selection/selectors.ts';
 import { chooseSelector } from './node-selector.ts';
 
@@ -68,6 +69,7 @@ export function nodeOf(object: KubeObject, drainOn: readonly string[] = []): Nod
     drainReason: drainReasonOf(annotations, object['spec'], drainOn),
     ...(property(object['spec'], 'unschedulable') === true && { cordoned: true }),
     ...(property(object['status'], 'conditions') === undefined && { lacksConditions: true }),
+    ...unknownKeysIn(object.metadata),
   };
 }
 
@@ -121,6 +123,7 @@ export function egressIPOf(object: KubeObject): EgressIP {
     ),
     conditions: egressIPConditions(object['status']),
     ...(claim && { claim }),
+    ...unknownKeysIn(object.metadata),
   };
 }
 

@@ -107,9 +107,10 @@ describe('VRF-lite', () => {
     [false, 'uplinks', [node, withUplinks, operator(false)]],
     [false, 'an unknown mode', [node, network]],
   ] as const;
-  for (const [warns, what, own] of cases)
-    it(`gets ${warns ? 'a' : 'no'} warning with ${what}`, async () => {
-      const routing = [advertisements({ targetVRF: 'auto' }), peering(['gold'])];
+  const variants = ['auto', 'gold'].flatMap((vrf) => cases.map((one) => [vrf, ...one] as const));
+  for (const [targetVRF, warns, what, own] of variants)
+    it(`gets ${warns ? 'a' : 'no'} warning with ${what}, for targetVRF ${targetVRF}`, async () => {
+      const routing = [advertisements({ targetVRF }), peering(['gold'])];
       const objects = [...own, ...members, web, webNamespace, ...routing];
       objects.push(...router(1, { gold: 'Established' }));
       const status = await said(objects, 'status --fail-on warning');
@@ -117,4 +118,27 @@ describe('VRF-lite', () => {
       const { out } = await said(objects, 'why 10.60.1.9');
       assert.equal(/Warning: .*shared gateway.*routingViaHost/.test(out), warns, out);
     });
+});
+
+describe('why, for an address in a network that nothing advertises', () => {
+  const objects = [...base, web, peering()];
+  const selectingNone = advertisements({
+    networkSelectors: [
+      {
+        networkSelectionType: 'ClusterUserDefinedNetworks',
+        clusterUserDefinedNetworkSelector: { networkSelector: { matchLabels: { a: 'b' } } },
+      },
+    ],
+  });
+
+  it('names the network, and exits with 1', async () => {
+    const { code, err } = await said([...objects, selectingNone], 'why 10.60.1.9');
+    assert.equal(code, 1);
+    assert.match(err, /network gold, which nothing advertises/);
+  });
+
+  it('does not say so if the RouteAdvertisements are unknown', async () => {
+    const { out, err } = await said(objects, 'why 10.60.1.9');
+    assert.doesNotMatch(out + err, /nothing advertises/);
+  });
 });

@@ -1,5 +1,10 @@
 /** Sessions that MetalLB or a hand-written object has too: what `plan` says, and what nodes get. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { parse } from 'yaml';
+import { status } from '../../../cli/status/status.ts';
+import { readFrrSpec } from '../../../core/routing/frr-spec.ts';
+import { repository } from '../../../dev/controlplane/go-module.ts';
 import { ACCEPT_PREFIXES, BFD_PROFILE, PASSWORD_SECRET } from '../../../core/annotations.ts';
 import { managedOf } from '../../../core/routing/managed-object.ts';
 import { why } from '../../../cli/why/why.ts';
@@ -42,7 +47,7 @@ function twoNodes(): BgpBench {
 }
 
 /** The object also has another ASN in another VRF, which conflicts with nothing. */
-function share(cluster: BgpBench, letters: string, more: object = {}): BgpBench {
+function share(cluster: BgpBench, letters: string, more: object = {}, prefix = 'lb'): BgpBench {
   for (const letter of letters) {
     const neighbors = [{ address: PEER, asn: 64_512, port: 179, passwordSecret: {}, ...more }];
     const routers = [
@@ -50,7 +55,7 @@ function share(cluster: BgpBench, letters: string, more: object = {}): BgpBench 
       { asn: 65_077, vrf: 'storage' },
     ];
     const nodeSelector = { matchLabels: { 'kubernetes.io/hostname': `worker-${letter}` } };
-    const metadata = { name: `lb-${letter}`, uid: `lb-${letter}`, resourceVersion: '1' };
+    const metadata = { name: `${prefix}-${letter}`, uid: `lb-${letter}`, resourceVersion: '1' };
     const spec = { nodeSelector, bgp: { routers, bfdProfiles: [fast] } };
     cluster.put(
       'FRRConfiguration',
@@ -78,6 +83,13 @@ async function apply(cluster: BgpBench, object: Manifest, minutes = 10): Promise
 async function verdictOn({ log, nowMs }: BgpBench, object: Manifest): Promise<string> {
   const { code, problems } = await planned(log, nowMs, [object]);
   return [code, ...problems.map((one) => `${one.reason}: ${one.cause}; ${one.remedy}`)].join('\n');
+}
+
+async function statusOf({ log, nowMs }: BgpBench) {
+  const screen = screenAt(nowMs);
+  const ask = { output: 'json', watch: false, headers: true, place: 'here' } as const;
+  await status(logOf(log), { ...ask, settings: { excluded: undefined } }, screen);
+  return JSON.parse(screen.text());
 }
 
 describe('a first config beside the object of someone else', () => {
@@ -136,10 +148,66 @@ describe('a first config beside the object of someone else', () => {
       await verdictOn(cluster, manifest({}, {})),
       /^0\nFilterOpened: .*lb-a.* 172.20.0.0\/16 le 24$/,
     );
-    assert.equal(
-      await verdictOn(cluster, manifest({}, { [ACCEPT_PREFIXES]: '172.20.4.0/22' })),
-      '0',
+    const same = manifest({}, { [ACCEPT_PREFIXES]: '172.20.0.0/16 le 24' });
+    assert.equal(await verdictOn(cluster, same), '0');
+  });
+
+  it('gets a warning if it accepts less than they do, but a later plan does not', async () => {
+    const toReceive = { allowed: { prefixes: [{ prefix: '172.20.0.0/16', le: 24 }] } };
+    const cluster = share(twoNodes(), 'ab', { toReceive });
+    const narrow = (text: string) => manifest({}, { [ACCEPT_PREFIXES]: text });
+    assert.match(
+      await verdictOn(cluster, narrow('172.20.4.0/22')),
+      /^0\nFilterIncomplete: without FRRConfiguration lb-a.* to 172.20.0.0\/16 le 24$/,
     );
+    await apply(cluster, narrow('172.20.4.0/22'));
+    assert.equal(await verdictOn(cluster, narrow('172.20.4.0/22, 172.20.8.0/22')), '0');
+  });
+
+  it("is not told to give MetalLB's object a Secret", async () => {
+    const cluster = share(twoNodes(), 'a', { password: 'first' }, 'metallb');
+    const verdict = await verdictOn(cluster, withSecret);
+    assert.match(verdict, /--frrk8s-secret-passthrough.*leave this neighbor out/);
+  });
+});
+
+describe('graceful restart in the object of someone else', () => {
+  const graceful = { enableGracefulRestart: true };
+
+  it('is reported for a shared session, and keeps no router from its routes', async () => {
+    const cluster = share(twoNodes(), 'a', graceful);
+    const warning = /SharedGracefulRestart.*lb-a has enableGracefulRestart for 10\.0\.1\.47/;
+    assert.match(await verdictOn(cluster, manifest()), warning);
+    await apply(cluster, manifest());
+    assert.equal(nextHops(cluster), 'ab');
+    const { problems } = await statusOf(cluster);
+    assert.match(JSON.stringify(problems), warning);
+  });
+
+  it('is ignored for another neighbor, another VRF, and a node that is no router', async () => {
+    const cluster = share(twoNodes(), 'a', { ...graceful, address: '10.0.1.48' });
+    share(cluster.label('worker-b', 'bgp_router', 'false'), 'b', graceful);
+    const neighbors = [{ address: PEER, asn: 64_512, ...graceful }];
+    const spec = { bgp: { routers: [{ asn: 65_077, vrf: 'storage', neighbors }] } };
+    const metadata = { name: 'storage', uid: 'storage', resourceVersion: '1' };
+    cluster.put('FRRConfiguration', 'storage', managedOf('FRRConfiguration', { metadata, spec }));
+    assert.equal(await verdictOn(cluster, manifest()), '0');
+  });
+
+  it('is the only field of a neighbor that frr-k8s takes from any one object', () => {
+    const crd = parse(
+      readFileSync(`${repository}/dev/controlplane/crds/frrconfigurations.yaml`, 'utf8'),
+    );
+    const { bgp } = crd.spec.versions[0].schema.openAPIV3Schema.properties.spec.properties;
+    const fields = bgp.properties.routers.items.properties.neighbors.items.properties;
+    const [neighbor] = readFrrSpec({ bgp: { routers: [{ neighbors: [{}] }] } }).neighbors;
+    const compared = [...Object.keys(neighbor?.session ?? {}), 'dynamicASN'];
+    const identifying = ['address', 'interface'];
+    const merged = ['toAdvertise', 'toReceive'];
+    const ignored = ['disableMP'];
+    const known = new Set([...compared, ...identifying, ...merged, ...ignored]);
+    const others = Object.keys(fields).filter((field) => !known.has(field));
+    assert.deepEqual(others, ['enableGracefulRestart']);
   });
 });
 
@@ -192,7 +260,12 @@ describe('the annotations for sessions that exist', () => {
   it('change a filter at once, and plan exits with 2 if it accepts less', async () => {
     const cluster = await apply(twoNodes(), accepting('10.8.0.0/16 le 24, fd08::/48'));
     assert.match(homeIn(cluster), /"prefixes":\[\{"le":24,"prefix":"10.8.0.0\/16"\}\]/);
-    for (const text of ['all', '10.0.0.0/8 ge 16', '10.8.0.0/16,10.8.0.0/16 ge 17 le 24'])
+    for (const text of [
+      'all',
+      '10.0.0.0/8 le 24 ge 16',
+      '10.0.0.0/8 ge 16',
+      '10.8.0.0/16,10.8.0.0/16 ge 17 le 24',
+    ])
       assert.equal(await verdictOn(cluster, accepting(text)), '0', text);
     for (const text of ['none', '10.8.0.0/16', '10.8.0.0/17 le 32'])
       assert.match(await verdictOn(cluster, accepting(text)), /^2\nFewerRoutesAccepted/, text);
@@ -218,6 +291,8 @@ describe('the annotations for sessions that exist', () => {
       '10.8.0.1/16',
       '10.8.0.0/16 le 8',
       '10.8.0.0/16 le 33',
+      '10.8.0.0/16 le 20 ge 24',
+      '10.8.0.0/16 le 24 le 20',
       'none, 10.8.0.0/16',
       '10.8.0.0/16,'.repeat(65),
       `none${' '.repeat(5_000)}x`,
