@@ -58,6 +58,7 @@ const excusedReasons: Reasons = {
     'HostSilent',
     'NotInUse',
   ],
+  'the sessions return by themselves': ['SharedGracefulRestart'],
   'it is only a doubt': [
     'MissingEntry',
     'StaleEntry',
@@ -95,6 +96,7 @@ const excusedReasons: Reasons = {
     'ClaimNotInRange',
     'EarlierNamespace',
     'ClaimsDelayed',
+    'UnknownAnnotation',
   ],
   'existing claims keep their addresses': ['RangeNotReady', 'RangeWarning', 'HoldsWithoutRange'],
 };
