@@ -20,7 +20,7 @@ export interface Precondition {
 export interface WriteRequests {
   /** In order; the first that fails ends the action. */
   readonly requests: readonly KubeRequest[];
-  /** The action goes on without this request if it is refused, or keeps failing. */
+  /** This request counts as done if it is refused, or keeps failing. */
   readonly optional?: KubeRequest;
   readonly preconditions?: readonly Precondition[];
   /**

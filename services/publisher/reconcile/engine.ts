@@ -25,7 +25,7 @@ export function startWrite(
 
   const retry = step.retryOf?.('') ?? writes.retry;
   const restores = writes.restores(step);
-  if (state.mustWait(target, retry.atMs)) return undefined;
+  if (state.mustWait(target, Math.max(retry.atMs, step.notBeforeMs ?? 0))) return undefined;
   const backsOff = restores && step.isUrgent !== true;
   if (backsOff && state.mustWait(target, writes.conflict.backoffUntilMs)) return undefined;
 

@@ -36,6 +36,8 @@ export interface Step {
    * cannot make it write what no decision of Sluice would contain. '' = none does.
    */
   readonly objection?: string;
+  /** The earliest time of its first attempt. */
+  readonly notBeforeMs?: number;
   /** It removes something harmful: a conflict does not delay it. */
   readonly isUrgent?: boolean;
   /** It waits among the retries although its own last attempt did not fail. */

@@ -32,6 +32,7 @@ import {
   isDefaultSelector,
   selectorInAnnotation,
 } from '../../../../core/selector.ts';
+import type { WriteRequests } from '../../reconcile/actions.ts';
 import {
   createRequest,
   deleteRequest,
@@ -79,6 +80,8 @@ export class ClaimEgressIP extends ClaimTarget<Shape> {
   readonly objectName: string;
   /** The uid of the claim for which this process has created it, or ''. */
   createdFor = '';
+  /** When this process has released the pods, if it has begun no update since. */
+  release: { readonly uid: string; readonly atMs: number } | undefined = undefined;
 
   constructor(key: string) {
     const name = egressIPNameOf(claimOfKey(key));
@@ -156,18 +159,24 @@ export class ClaimEgressIP extends ClaimTarget<Shape> {
 
   /** A claim that no fact shows yet may take the EgressIP over, so that no traffic is cut. */
   #deletion({ uid: claimUid, egressIPUid: uid }: ClaimDecided): ClaimStep {
-    const requests = [deleteRequest(this.path, uid)];
     const isMet = (claim: unknown): boolean => claim === undefined || uidOf(claim) === claimUid;
-    const release = releaseOfPods(this.path, uid);
-    const requestsFor = (current: unknown): readonly KubeRequest[] | undefined => {
-      if (!this.#isOwn(current, uid)) return undefined;
-      const isReleased = same(selectorIn(property(current, 'spec', 'podSelector')), NO_POD);
-      return isReleased ? requests : [release, ...requests];
-    };
     const preconditions = [{ path: claimPath(this.name), isMet }];
-    return { uid, content: '', write: { requests, optional: release, preconditions, requestsFor } };
+    const writeOf = (request: KubeRequest): WriteRequests => ({
+      requests: [request],
+      preconditions,
+      requestsFor: (current) => (this.#isOwn(current, uid) ? [request] : undefined),
+    });
+    if (this.release?.uid === uid) {
+      const notBeforeMs = this.release.atMs + RELEASE_PAUSE_MS;
+      return { uid, content: '', notBeforeMs, write: writeOf(deleteRequest(this.path, uid)) };
+    }
+    const optional = releaseOfPods(this.path, uid);
+    return { uid, content: '', isRelease: true, write: { ...writeOf(optional), optional } };
   }
 }
+
+/** A node skips the update of an EgressIP that is gone, so it needs time to see the release. */
+const RELEASE_PAUSE_MS: number = 2_000;
 
 /** It contradicts itself, so no tenant can label a pod to match it. */
 const NO_POD: LabelSelector = {

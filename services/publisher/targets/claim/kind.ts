@@ -45,19 +45,23 @@ export const claimKind: TargetKind<OwnClaimState, ClaimState, AnyTarget, ClaimSt
     report(state, target, obstacle && `${cannotWrite(target)}${obstacle}`);
     return undefined;
   },
-  begin({ claims }, target, { write, addresses = [] }) {
-    if (target instanceof ClaimEgressIP)
-      claims.setAddresses(target.objectName, [...(target.known?.addresses ?? []), ...addresses]);
+  begin({ claims }, target, step) {
+    const { write, addresses = [] } = step;
+    if (!(target instanceof ClaimEgressIP)) return write;
+    claims.setAddresses(target.objectName, [...(target.known?.addresses ?? []), ...addresses]);
+    if (!isDeletion(step)) target.release = undefined;
     return write;
   },
   finish(state, target, step, attempt) {
     const { done } = attempt;
-    const isDeletion = step.write.requests[0]?.method === 'DELETE';
-    if (isDeletion && (attempt.isAccepted || done?.result === 'gone')) target.learn(undefined);
+    if (isDeletion(step) && (attempt.isAccepted || done?.result === 'gone'))
+      target.learn(undefined);
     else if (attempt.isAccepted && done?.stored !== undefined) target.learn(done.stored);
     updateAddresses(state, target);
     if (attempt.isAccepted && step.uid === '' && target instanceof ClaimEgressIP)
       target.createdFor = state.claims.claims.get(target.name)?.decided?.uid ?? '';
+    if (attempt.isAccepted && step.isRelease && target instanceof ClaimEgressIP)
+      target.release = { uid: step.uid, atMs: attempt.done.atMs };
     if (attempt.isAccepted) report(state, target, '');
     else reportFailed(state, target, attempt);
   },
@@ -69,6 +73,8 @@ export const claimKind: TargetKind<OwnClaimState, ClaimState, AnyTarget, ClaimSt
   // Nothing else would write these objects, so there is nothing to compare with.
   compare: () => ({ differences: [] }),
 };
+
+const isDeletion = ({ write }: ClaimStep): boolean => write.requests[0]?.method === 'DELETE';
 
 function updateAddresses({ claims }: ClaimState, target: AnyTarget): void {
   if (target instanceof ClaimEgressIP)

@@ -10,6 +10,8 @@ export interface ClaimStep extends Step {
   /** What the EgressIP lists afterwards. */
   readonly addresses?: readonly string[];
   readonly changesOwner?: boolean;
+  /** It makes the EgressIP select no pod, so that it can be deleted. */
+  readonly isRelease?: boolean;
 }
 
 const CONFLICT_LIMITS = { most: 5, windowMs: 60_000 };
