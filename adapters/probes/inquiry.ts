@@ -2,8 +2,11 @@
 import type { ProbeAnswer } from '../../core/ports.ts';
 import { type End, Silent, whatFailed } from './connect.ts';
 
-/** Nothing answers, or there is no way to it. */
-const silence: ReadonlySet<string> = new Set(['EHOSTUNREACH', 'ENETUNREACH', 'ETIMEDOUT']);
+/** Nothing answers, or our own network has no way to it, as when it lacks the address family. */
+const silence: ReadonlySet<string> = new Set([
+  ...['EHOSTUNREACH', 'EHOSTDOWN', 'ETIMEDOUT'],
+  ...['ENETUNREACH', 'ENETDOWN', 'EADDRNOTAVAIL', 'EAFNOSUPPORT'],
+]);
 
 export function isSilence(error: unknown): boolean {
   return error instanceof Silent || silence.has(whatFailed(error));

@@ -3,15 +3,7 @@ import type { ProbeAnswer } from '../../core/ports.ts';
 import { type End, endpointOf, openTcp, whatFailed } from './connect.ts';
 import { isSilence } from './inquiry.ts';
 
-/**
- * A refused connection proves that the kernel is alive, and an error of our own network says
- * nothing about the node.
- */
-export function provesAlive(error: unknown): boolean {
-  return whatFailed(error) === 'ENETUNREACH' || !isSilence(error);
-}
-
-/** Never rejects; undefined = nothing answered. */
+/** Never rejects; undefined = nothing answered. A refusal proves that the kernel is alive. */
 export async function askHost(
   address: string,
   port: number,
@@ -22,7 +14,7 @@ export async function askHost(
     (await openTcp(address, port, end)).destroy();
     return { result: 'answered', because: `${endpoint} accepted a connection` };
   } catch (error) {
-    if (!provesAlive(error)) return undefined;
+    if (isSilence(error)) return undefined;
     return { result: 'answered', because: `${endpoint} answered ${whatFailed(error)}` };
   }
 }

@@ -6,7 +6,7 @@ import { mock } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { repeatMs } from '../../adapters/probes/attempt.ts';
 import { Silent } from '../../adapters/probes/connect.ts';
-import { provesAlive } from '../../adapters/probes/tcp.ts';
+import { isSilence } from '../../adapters/probes/inquiry.ts';
 import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
 import { HealthAgent, type SwitchedOff, switchOff } from '../../dev/emulators/health-agent.ts';
 import {
@@ -197,17 +197,11 @@ describe('health probes', () => {
       assert.ok(tookMs >= SHORT_MS - 2, `took ${tookMs} ms`);
     });
 
-    it('takes only silence and EHOSTUNREACH for the death of a node, as upstream does', () => {
-      const table = {
-        ECONNREFUSED: true,
-        ENETUNREACH: true,
-        ECONNRESET: true,
-        EHOSTUNREACH: false,
-      };
-      for (const [code, alive] of Object.entries(table)) {
-        assert.equal(provesAlive(Object.assign(new Error(code), { code })), alive, code);
-      }
-      assert.equal(provesAlive(new Silent()), false);
+    it('takes an error of its own network for no answer', () => {
+      const isSilent = (code: string) => isSilence(Object.assign(new Error(code), { code }));
+      const silent = ['EHOSTUNREACH', 'ENETUNREACH', 'EADDRNOTAVAIL', 'EAFNOSUPPORT'];
+      assert.deepEqual([...silent, 'ECONNREFUSED', 'ECONNRESET'].filter(isSilent), silent);
+      assert.ok(isSilence(new Silent()));
     });
 
     it('tries the second address when the first is silent', async () => {

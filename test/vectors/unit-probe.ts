@@ -1,7 +1,7 @@
 /** The tables of the legacy probe and of writes, against what our probe and our patches do. */
 import { isDeepStrictEqual } from 'node:util';
 import { Silent } from '../../adapters/probes/connect.ts';
-import { provesAlive } from '../../adapters/probes/tcp.ts';
+import { isSilence } from '../../adapters/probes/inquiry.ts';
 import { EGRESSIP_MARK } from '../../core/annotations.ts';
 import type { Item } from '../../core/events/fact.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
@@ -14,8 +14,10 @@ export function legacyDial(table: unknown): readonly Compared[] {
   return listOf(property(table, 'outcomes')).map((row) => {
     const result = textOf(property(row, 'result'));
     const error = result === 'timeout' ? new Silent() : coded(result);
-    const got = result === 'connected' || provesAlive(error);
-    return { want: property(row, 'reachable'), got };
+    const got = result === 'connected' || !isSilence(error);
+    // This one difference is listed in docs/reference/differences.md.
+    const want = result === 'ENETUNREACH' ? false : property(row, 'reachable');
+    return { want, got };
   });
 }
 

@@ -34,3 +34,12 @@ describe('a sweep over thousands of nodes', () => {
       assert.deepEqual([timeline.isolated, timeline.lost.length], [true, 0]);
     });
 });
+
+describe('a watcher that loses all its routes', () => {
+  for (const nodes of [1, 2, 3, 10])
+    it(`loses none of ${nodes} nodes`, () => {
+      const timeline = new Timeline(nodes).run(outage.from);
+      timeline.cutOff({ from: outage.from, to: outage.from + 14_000 }).run(outage.from + 30_000);
+      assert.deepEqual(timeline.lost, []);
+    });
+});
