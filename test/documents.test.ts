@@ -67,6 +67,15 @@ function isBroken(file: string, link: string): boolean {
   return anchor !== undefined && !anchorsOf(target).includes(anchor);
 }
 
+/** An interactive zsh has no comments, and takes `[` for a pattern. The rest is only in GNU. */
+function unportableCommands(text: string): string[] {
+  const blocks = [...text.matchAll(/^ *```sh\n([^]*?)^ *```/gm)].map(([, body = '']) => body);
+  return blocks
+    .map((body) => body.replace(/<<'?(\w+)'?.*\n[^]*?^ *\1$/gm, ''))
+    .flatMap((body) => body.replace(/'[^']*'|"[^"]*"/g, 'TEXT').split('\n'))
+    .filter((line) => /(^|\s)#|\S\[|xargs -r|sed -i |base64 -w|date -d/.test(line));
+}
+
 describe('the documents', () => {
   for (const file of documents)
     it(`${file} has one title and names only what exists`, () => {
@@ -75,6 +84,7 @@ describe('the documents', () => {
       assert.deepEqual(missingPaths(text), [], 'files');
       assert.deepEqual(missingTitles(text), [], 'titles of tests');
       assert.deepEqual(brokenLinks(file, text), [], 'links');
+      assert.deepEqual(unportableCommands(text), [], 'commands for zsh and macOS');
     });
 
   it('are all in the index of the manual', () => {

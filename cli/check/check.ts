@@ -42,6 +42,7 @@ import {
   wayFor,
 } from './install.ts';
 import { logFindings } from './log.ts';
+import { missingClaimFindings } from './missing-claims.ts';
 import { rangeFindings } from './ranges.ts';
 import { refusedPodFindings } from './refused-pods.ts';
 import { restartFindings } from './restart.ts';
@@ -141,6 +142,7 @@ async function inCluster(
       ...(await failoverFindings(get, answers, platform, setup)),
       ...routingFeatureFindings(answers),
       ...(await frrReleaseFindings(get)),
+      ...(await missingClaimFindings(get)),
       ...connector.findings,
       installFinding(platform, answers, connector.isFound),
       ...sizeFindings(platform),

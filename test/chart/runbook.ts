@@ -27,10 +27,14 @@ export function commandsWith(text: string): string {
   return found;
 }
 
-export async function shell({ plane }: Installed, commands: string): Promise<Ran> {
+export async function shell(
+  { plane }: Installed,
+  commands: string,
+  [program = '', ...flags]: readonly string[] = ['sh', '-e'],
+): Promise<Ran> {
   const folders = [...(await findTools(['helm', 'kubectl'])).values()].map((one) => dirname(one));
   const PATH = [...folders, process.env['PATH']].join(delimiter);
-  return run('sh', ['-e', '-c', commands], { env: { KUBECONFIG: plane.kubeconfig, PATH } });
+  return run(program, [...flags, '-c', commands], { env: { KUBECONFIG: plane.kubeconfig, PATH } });
 }
 
 /** `isGuarded` = the way is pools or a takeover, and the hook before the uninstall must agree. */
