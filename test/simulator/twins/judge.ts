@@ -11,6 +11,8 @@ export interface Sample {
   readonly atMs: number;
   /** These are the nodes in the status of each EgressIP. */
   readonly hosts: ReadonlyMap<string, readonly string[]>;
+  /** The cloud has been asked for these nodes. A status has none of them during a move. */
+  readonly destinations: ReadonlyMap<string, readonly string[]>;
   /** These egress nodes forward no traffic. */
   readonly broken: readonly string[];
   readonly unlabelled: readonly string[];
@@ -52,12 +54,12 @@ export function judgeTwins(state: Simulation, twins: Twins): void {
 const periodOf = (faults: readonly Fault[], atMs: number): number =>
   faults.flatMap(({ fromMs, toMs }) => [fromMs, toMs]).filter((ms) => ms <= atMs).length;
 
-/** Only a fault that outlasts a pause may cause a move, and only of an address on its node. */
+/** Only a fault that outlasts a pause may cause a move, and only from or to its node. */
 function causesOfMoves({ assisted, faults }: Twins, egressIP: string, atMs: number): number {
   const hasHit = ({ node, fromMs, toMs }: Fault): boolean =>
     assisted
       .filter((sample) => sample.atMs >= fromMs - TICK_MS && sample.atMs <= Math.min(toMs, atMs))
-      .some(({ hosts }) => hosts.get(egressIP)?.includes(node));
+      .some(({ destinations }) => destinations.get(egressIP)?.includes(node));
   const lasting = faults.filter(({ fromMs, toMs }) => Math.min(toMs, atMs) - fromMs > MAX_PAUSE_MS);
   return lasting.filter(hasHit).length;
 }

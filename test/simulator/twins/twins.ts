@@ -1,5 +1,6 @@
 /** Plays the same faults in a cluster with Sluice in assist, and in its twin without Sluice. */
-import { EGRESSIPS, NODES } from '../../../core/kinds.ts';
+import { property, textOf } from '../../../core/json.ts';
+import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, NODES } from '../../../core/kinds.ts';
 import { accepted, replayed } from '../checkers/log.ts';
 import { playGlobals } from '../globals.ts';
 import { ASSIGNABLE, egressIPSpec, nodeObject } from '../objects.ts';
@@ -85,8 +86,11 @@ function readObjects({ server }: Simulation) {
     .map((one) => readNode(one, false))
     .filter(({ name }) => !CONTROL_PLANE.includes(name));
   const egressIPs = server.list(EGRESSIPS).map(readEgressIP);
+  const destinationOf = (address: string): string =>
+    textOf(property(server.get(CLOUD_PRIVATE_IP_CONFIGS, address), 'spec', 'node'));
   return {
     version: server.version,
+    destinations: new Map(egressIPs.map((one) => [one.name, one.wanted.map(destinationOf)])),
     hosts: new Map(egressIPs.map(({ name, items }) => [name, items.map(({ node }) => node)])),
     unlabelled: nodes.filter(({ labels }) => !(ASSIGNABLE in labels)).map(({ name }) => name),
     notReady: nodes.filter(({ ready }) => !ready).map(({ name }) => name),
