@@ -1,17 +1,13 @@
 /** The documents name only files, sections, tests and fields that exist. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, normalize } from 'node:path';
 import { generators, pageWith } from '../tools/reference/pages.ts';
 import { releasedLinks } from './compatibility/links.ts';
 import { documented } from './e2e/documented.ts';
+import { projectFiles } from './project-files.ts';
 
-const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
-  encoding: 'utf8',
-})
-  .split('\n')
-  .filter((file) => file !== '' && existsSync(file));
+const files = projectFiles();
 
 const documents = files.filter((file) => file.endsWith('.md'));
 const read = (file: string): string => readFileSync(file, 'utf8');

@@ -1,17 +1,12 @@
 /** The rules for source files that oxlint cannot check; `.oxlintrc.json` has the others. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
+import { projectFiles } from './project-files.ts';
 
 const layers = ['core', 'runtime', 'adapters', 'services', 'analysis', 'simulation', 'cli'];
 
-/** Files under version control or about to be, without generated ones. */
-const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
-  encoding: 'utf8',
-})
-  .split('\n')
-  .filter((file) => file !== '' && existsSync(file) && !file.startsWith('proto/gen/'));
+const files = projectFiles();
 
 const read = (file: string): string => readFileSync(file, 'utf8');
 const isSource = (file: string): boolean => layers.includes(file.split('/')[0] ?? '');

@@ -1,6 +1,7 @@
 /** The services as processes, as in a cluster, which tests can kill, freeze and restart. */
 import { mkdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { shellWord } from '../../core/shell.ts';
 import { type Child, newChild } from './child.ts';
 import type { ControlPlane } from './controlplane.ts';
 import { repository } from './go-module.ts';
@@ -13,7 +14,8 @@ import { eventually, MAX_WAIT_MS } from './wait.ts';
 
 export const sluiceProgram = join(repository, 'cli', 'sluice.ts');
 /** How to run `sluice` from this checkout. */
-export const sluiceAlias = `alias sluice='${process.execPath} ${sluiceProgram}'`;
+const sluiceCommand = [process.execPath, sluiceProgram].map(shellWord).join(' ');
+export const sluiceAlias = `alias sluice=${shellWord(sluiceCommand)}`;
 
 /** All services; each subscribes only to earlier ones. */
 export const serviceNames = ['watcher', 'assigner', 'aws-sync', 'bgp', 'publisher'] as const;

@@ -64,7 +64,7 @@ async function measure(prober: Prober, ports: Ports): Promise<readonly Row[]> {
 }
 
 export async function startAgents(): Promise<{ child: ChildProcess; port: number }> {
-  const script = new URL('health-agents.ts', import.meta.url).pathname;
+  const script = `${import.meta.dirname}/health-agents.ts`;
   const child = spawn(process.execPath, [script], { stdio: ['pipe', 'pipe', 'inherit'] });
   const [line] = (await once(child.stdout, 'data')) as [Buffer];
   return { child, port: Number(line) };

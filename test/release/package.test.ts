@@ -16,6 +16,7 @@ import { repository } from '../../dev/controlplane/go-module.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { kubeconfigText } from '../../dev/controlplane/server.ts';
 import { NOTICES } from '../../tools/notices/packages.ts';
+import { projectFiles } from '../project-files.ts';
 import { assertAssigns, contained } from './running.ts';
 
 const node = dirname(process.execPath);
@@ -29,9 +30,7 @@ async function succeed(cwd: string, command: string, ...args: string[]): Promise
 
 /** A repository with the files as they are now, committed or not. */
 async function copyCheckout(to: string): Promise<void> {
-  const files = await succeed(repository, 'git', 'ls-files', '-co', '--exclude-standard');
-  for (const file of files.trim().split('\n'))
-    if (existsSync(join(repository, file))) cpSync(join(repository, file), join(to, file));
+  for (const file of projectFiles()) cpSync(join(repository, file), join(to, file));
   await succeed(to, 'git', 'init');
   await succeed(to, 'git', 'add', '.');
   const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.com'];

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { parseJson, property, textOf } from '../../../core/json.ts';
 import { explainedForGo } from '../../controlplane/build.ts';
 import { moduleFolder, toolSources } from '../../controlplane/go-module.ts';
 import { findTools } from '../../controlplane/tools.ts';
@@ -58,13 +59,22 @@ async function look(): Promise<Ground | string> {
 }
 
 /** The folder of frr-k8s's source in the module cache of Go, fetched if it is missing. */
-async function frrK8sSource(): Promise<string> {
+export async function frrK8sSource(): Promise<string> {
   const tool = toolSources.find(({ name }) => name === 'frr-k8s-controller');
   if (tool === undefined) throw new Error('frr-k8s-controller is no tool known here');
   const module = tool.package.split('/').slice(0, 3).join('/');
   const args = ['mod', 'download', '-json', module];
   const { stdout } = await execute('go', args, { cwd: moduleFolder(tool) }).catch(
-    (error: NodeJS.ErrnoException) => Promise.reject(explainedForGo(error)),
+    (error: FailedGo) => Promise.reject(downloadError(module, error)),
   );
   return (JSON.parse(stdout) as { Dir: string }).Dir;
+}
+
+type FailedGo = NodeJS.ErrnoException & { readonly stdout?: string };
+
+/** With `-json`, Go prints its reason to stdout. */
+function downloadError(module: string, error: FailedGo): Error {
+  const reason = textOf(property(parseJson(error.stdout ?? ''), 'Error'));
+  if (reason === '') return explainedForGo(error);
+  return new Error(`Go cannot download ${module}: ${reason}`);
 }

@@ -1,5 +1,6 @@
 /** Runs a command line of `sluice` in this process, and makes its files. */
 import { once } from 'node:events';
+import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import tar from 'tar-stream';
 import { main } from '../../../cli/main.ts';
@@ -19,7 +20,7 @@ export async function ask(words: readonly string[], nowMs = Date.now()): Promise
 }
 
 export const dumpOf = (name: string): string =>
-  new URL(`../../field-reports/dumps/${name}.yaml`, import.meta.url).pathname;
+  join(import.meta.dirname, `../../field-reports/dumps/${name}.yaml`);
 
 /** One entry of a tar.gz, as members of a gzip file. `mib` is a multiple of 8. */
 export async function zerosIn(name: string, mib: number): Promise<readonly Buffer[]> {

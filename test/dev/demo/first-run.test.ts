@@ -51,6 +51,7 @@ describe('the first run of the demo', function () {
     const { code, out, err } = await demoWith({ micromamba: '' });
     assert.deepEqual({ code, out }, { code: 1, out: '' });
     assert.match(err, /^etcd, nats-server cannot be built: there is no go on PATH\nInstall Go/);
+    assert.match(err, /make quick/);
   });
 
   it('ends at once if Go is too old', async () => {

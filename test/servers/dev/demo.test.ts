@@ -44,7 +44,7 @@ describe('the demo without OVN and FRR', function () {
     assert.match(out, /The routers: simulated frr-k8s and FRR \(FRR=off\)/);
     assert.doesNotMatch(out, /conflict|own address|\.cudnbgp/i);
     assert.match(out, /It runs until Ctrl-C/);
-    assert.match(out, /^alias sluice='\S+node \S+sluice\.ts'$/m);
+    assert.match(out, /^alias sluice='.+node.* .+sluice\.ts.*'$/m);
     assertIsShort(out);
     assertTellsResults(out);
   });
