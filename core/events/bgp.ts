@@ -26,7 +26,7 @@ export interface Neighbor {
   readonly address: string;
   readonly remoteASN: number;
   /** It is more than one hop away. */
-  readonly ebgpMultiHop?: true;
+  readonly ebgpMultiHop?: true | undefined;
 }
 
 /** One of `spec.bgp.availabilityZones`. */

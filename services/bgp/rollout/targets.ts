@@ -103,12 +103,16 @@ function create({ state, drafts }: Scene, name: string, spec: string): Draft {
   return draft;
 }
 
+/** The compiler names this place if a field is missing, even an optional one. */
 const neighborsOf = ({ spec }: Draft): readonly Neighbor[] =>
-  parseFrrSpec(spec).neighbors.map(({ address, asn, isMultiHop }) => ({
-    address,
-    remoteASN: asn,
-    ...(isMultiHop && { ebgpMultiHop: isMultiHop }),
-  }));
+  parseFrrSpec(spec).neighbors.map(
+    ({ address, asn, isMultiHop }) =>
+      ({
+        address,
+        remoteASN: asn,
+        ebgpMultiHop: isMultiHop || undefined,
+      }) satisfies Record<keyof Neighbor, unknown>,
+  );
 
 function isVacant(scene: Scene, draft: Draft, nextSpec: string): boolean {
   if (draft.servedNodes.size > 0) return false;
