@@ -38,7 +38,7 @@ coverage: proto ## the lines that `make quick` runs, in coverage/lcov-report/ind
 demo: proto ## a guided tour on a real API server; KEEP=1 keeps it running, VERBOSE=1 prints the whole log, FRR=off OVN=off
 	@$(NODE) dev/demo/main.ts
 
-up: proto ## an API server and all components until Ctrl-C; SAMPLE=1 RUN= BEFORE= PROBES=off PROBE_PORT= CRD=status MODE=shadow PLATFORM_TYPE= AWS=emulator CLOUD=azure|gcp WAY=ask|confirmed|assist|pools|never WEBHOOK=1 PLAY=frr-k8s,ovn-kubernetes
+up: proto ## an API server and all components until Ctrl-C; SAMPLE=1 RUN= BEFORE= PROBES=off PROBE_PORT= CRD=status MODE=shadow PLATFORM_TYPE= AWS=emulator CLOUD=azure|gcp WAY=assist|pools|takeover|bgp-only WEBHOOK=1 PLAY=frr-k8s,ovn-kubernetes
 	@$(NODE) dev/up.ts
 
 help: ## this list
@@ -140,6 +140,7 @@ rest: idle
 
 bundle: proto ## the programs of the image, in dist/
 	@sh tools/bundle.sh dist
+	@echo 'The programs are in dist/bin. Try: node dist/bin/sluice.mjs --help' >&2
 
 image: ## builds the image sluice:VERSION with docker, or BUILDER=podman; PLATFORMS='linux-x64 linux-arm64'; NODE_IMAGE= replaces the base image
 	@sh tools/image.sh "sluice:$$(sed -n 's/^appVersion: //p' helm/sluice/Chart.yaml)"

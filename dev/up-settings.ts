@@ -8,6 +8,12 @@ import type { CrdShape } from './controlplane/crd.ts';
 const ways = ['ask', 'confirmed', 'assist', 'pools', 'never'] as const;
 export type Way = (typeof ways)[number];
 
+/** The chart has other names for these values of SLUICE_TAKE_OVER. */
+const chartNames: ReadonlyMap<string, Way> = new Map([
+  ['takeover', 'confirmed'],
+  ['bgp-only', 'never'],
+]);
+
 const standIns = ['frr-k8s', 'ovn-kubernetes'] as const;
 export type StandIn = (typeof standIns)[number];
 
@@ -76,10 +82,11 @@ function webhookOf(env: NodeJS.ProcessEnv, enforcesPools: boolean): boolean {
 }
 
 function wayOf(env: NodeJS.ProcessEnv, crd: CrdShape): Way {
-  const way = ways.find((one) => one === (env['WAY'] || 'ask'));
-  if (way === undefined) throw new Error(`WAY=${env['WAY']}: one of ${ways.join(', ')}`);
+  const name = env['WAY'] || 'ask';
+  const way = chartNames.get(name) ?? ways.find((one) => one === name);
+  if (way === undefined) throw new Error(`WAY=${name}: assist, pools, takeover or bgp-only`);
   if (hasBuiltIn(way) && crd !== 'plain')
-    throw new Error(`WAY=${way}: the built-in controller needs CRD=plain`);
+    throw new Error(`WAY=${name}: the built-in controller needs CRD=plain`);
   return way;
 }
 

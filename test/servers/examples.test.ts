@@ -24,7 +24,7 @@ const elsewhere: Record<string, string> = {
 };
 
 function settingsOf(file: string): string {
-  if (headOf(file).includes('Needs a takeover')) return 'WAY=confirmed';
+  if (headOf(file).includes('Needs a takeover')) return 'WAY=takeover';
   return `WAY=assist ${elsewhere[file] ?? 'AWS=emulator'}`;
 }
 

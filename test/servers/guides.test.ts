@@ -22,4 +22,12 @@ describe('the guide', function () {
       for (const step of stepsOf(file)) await assertPrints(step, run);
       assert.equal(await up.end(), 0, up.errors);
     });
+
+  it('README.md shows real output beside npm start', async () => {
+    const { start } = JSON.parse(readFileSync('package.json', 'utf8')).scripts;
+    up = await UpSession.open(start.replace('make up ', ''));
+    await up.untilHealthy();
+    const [example] = stepsOf('README.md');
+    await assertPrints(example ?? assert.fail('the README has no example'), run);
+  });
 });

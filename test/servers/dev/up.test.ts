@@ -40,6 +40,13 @@ describe('make up', function () {
       assert.throws(() => settingsOf({ [name]: value }), new RegExp(`^Error: ${name}=${value}: `));
     });
 
+  it("takes the chart's names of the ways, and those of the setting", () => {
+    const ways = ['takeover', 'confirmed', 'bgp-only', 'never'].map(
+      (WAY) => settingsOf({ WAY }).way,
+    );
+    assert.deepEqual(ways, ['confirmed', 'confirmed', 'never', 'never']);
+  });
+
   it('refuses a status subresource beside the built-in controller', () => {
     assert.throws(() => settingsOf({ WAY: 'assist', CRD: 'status' }), /needs CRD=plain/);
   });
