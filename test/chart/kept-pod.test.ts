@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { restartFindings } from '../../cli/check/restart.ts';
 import { asArgs, chart, objectsIn, Rendered, type Values } from '../../dev/controlplane/helm.ts';
 import { chartOf } from '../compatibility/charts.ts';
+import { lacks } from '../lacks.ts';
+import { hasRelease } from '../released.ts';
 import { steps } from '../hooks.ts';
 import { type Installed, openInstalled, trial } from './installed.ts';
 
@@ -31,7 +33,8 @@ for (const [kind, commit, shape] of [
     const upgrade = (values: Values): Promise<string> =>
       helm('upgrade', 'sluice', chart, '--reuse-values', ...asArgs(values));
 
-    before(async () => {
+    before(async function () {
+      if (!(await hasRelease(commit))) return lacks(this, `this clone lacks ${commit}`);
       installed = await openInstalled();
       const { api, folder } = installed.plane;
       await helm(

@@ -16,6 +16,7 @@ import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.
 import { toolAtHand } from '../../dev/controlplane/tools.ts';
 import { everywhere, houseWith, troubles } from '../chart/alert-cases.ts';
 import { lacks } from '../lacks.ts';
+import { hasRelease } from '../released.ts';
 import { chartOf } from './charts.ts';
 import { releases, textIn } from './surface.ts';
 
@@ -96,7 +97,8 @@ describe('the alerts keep the labels', () => {
   after(() => folder && removeFolder(folder));
 
   for (const commit of commits)
-    it(`of the release ${commit}`, async () => {
+    it(`of the release ${commit}`, async function () {
+      if (!(await hasRelease(commit))) return lacks(this, `this clone lacks ${commit}`);
       // The four alerts that only have another name are compared in the next release.
       const old = (await rulesOf(chartOf(commit, folder), 'old')).filter(
         ({ alert }) => alert in troubles,

@@ -55,6 +55,7 @@ describe('the release workflow', function () {
   before(async function () {
     const why = existsSync(registryProgram) ? obstacle() : 'docker-registry is not installed';
     if (why !== undefined) lacks(this, why);
+    if (!existsSync(join(repository, '.git'))) lacks(this, 'this is no clone');
     folder = temporaryFolder();
     host = `127.0.0.1:${await freePort()}`;
     execFileSync('git', ['clone', '--quiet', repository, join(folder, 'clone')]);
