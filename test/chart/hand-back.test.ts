@@ -89,7 +89,7 @@ describe('an uninstall where Sluice assigns', function () {
     await uninstall(system, programs, true);
   });
 
-  it('leaves no drain, namespace or CRD of BGP routing after the commands of the manual', async () => {
+  it('leaves no drain, namespace or CRD of BGP after the commands of the manual', async () => {
     await run('kubectl annotate node worker-1 sluice.dev/drain=yes');
     // No controller finishes the deletion of a namespace here.
     await run(commandsWith('sluice.dev/drain-').replace(/delete namespace \w+/, '$& --wait=false'));

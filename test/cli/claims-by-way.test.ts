@@ -89,6 +89,7 @@ describe('claims in each way', () => {
       assert.match(ready('old'), /^True/);
       await pause(false);
       for (const name of ['new', 'edited']) assert.match(ready(name), /^True/);
+      await world.advance(2_000);
       assert.equal(world.cluster.get(EGRESSIPS, 'claim.deleted.web'), undefined);
     });
 

@@ -9,7 +9,7 @@ describe('the download of a Go module', () => {
   it('fails with the reason that Go prints as JSON', async () => {
     const { PATH } = process.env;
     const folder = temporaryFolder();
-    const go = `#!/bin/sh\necho '{"Error": "module lookup disabled by GOPROXY=off"}'; exit 1\n`;
+    const go = `#!/bin/sh\necho '{"Error": "module lookup disabled"}'; exit 1\n`;
     writeFileSync(join(folder, 'go'), go, { mode: 0o755 });
     process.env['PATH'] = folder;
     try {

@@ -12,7 +12,8 @@ describe('a test', () => {
     const script = `import * as sts from '@aws-sdk/client-sts';
       await new sts.STSClient().send(new sts.GetCallerIdentityCommand());`;
     const env = { ...aws.env, NODE_USE_ENV_PROXY: '1' };
-    const ran = await run(process.execPath, ['--eval', script], { env }).finally(aws.close);
+    const ran = await run(process.execPath, ['--eval', script], { env });
+    await aws.close();
     assert.equal(ran.status, 0, ran.err);
   });
 

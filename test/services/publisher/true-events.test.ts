@@ -51,7 +51,7 @@ describe('the Event that an address moved', () => {
     await bench.move('web', [move('n1', 'n2')], frozen);
     notes(bench);
     await bench.move('web', [move('n2', 'n3')]);
-    assert.deepEqual(notes(bench), [`${A} moved from n1 to n3: n2 is not ready`]);
+    assert.deepEqual(notes(bench), [`${A} moved from n1 to n3: n1 is not ready`]);
   });
 
   it('names that node after a restart, too', async () => {
@@ -137,7 +137,7 @@ describe('the one Event about six addresses', () => {
     await bench.move('web', [move('n2', 'n3')], undefined, staying);
     const [five = '', ...others] = notes(bench);
     assert.match(five, /^10\.0\.0\.2 moved from n1 to n2/);
-    assert.deepEqual(others, [`${A} moved from n1 to n3: n2 is not ready`]);
+    assert.deepEqual(others, [`${A} moved from n1 to n3: n1 is not ready`]);
   });
 });
 
