@@ -114,7 +114,7 @@ describe('with nothing but a kubeconfig', function () {
     const before = await sluice('status', own);
     assert.equal(before.status, 69);
     assert.match(before.err, /"olivia" cannot list resource "pods"/);
-    const [, command = ''] = /grant it: kubectl (.*)$/m.exec(before.err) ?? [];
+    const [, command = ''] = /can run: kubectl (.*)$/m.exec(before.err) ?? [];
     assert.match(command, /--role=sluice-reader --user=olivia$/);
     const roleRef = { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'sluice-reader' };
     const subject = { apiGroup: 'rbac.authorization.k8s.io', kind: 'User', name: onCall.name };

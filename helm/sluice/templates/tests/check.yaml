@@ -57,6 +57,10 @@ rules:
   - apiGroups: [networking.openshift.io]
     resources: [cudnbgproutings, bgproutings]
     verbs: [list]
+  # Whether a node's release of FRR delays BFD.
+  - apiGroups: [frrk8s.metallb.io]
+    resources: [frrnodestates]
+    verbs: [list]
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
