@@ -36,7 +36,9 @@ for (const name of ['azure', 'gcp'] as const)
 
     before(async () => {
       proxy = await openProxy();
-      await site.open({ nodes: 2, env: { HTTPS_PROXY: proxy.url } });
+      // The emulators are on loopback, which all other tests exempt from a proxy.
+      const exceptions = { NO_PROXY: '', no_proxy: '' };
+      await site.open({ nodes: 2, env: { HTTPS_PROXY: proxy.url, ...exceptions } });
     });
     after(() => site.stop().finally(proxy.close));
 
