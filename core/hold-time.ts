@@ -20,7 +20,7 @@ export function timersOf(holdSeconds: number): { holdTime?: string; keepaliveTim
   if (holdSeconds === DEFAULT_HOLD_SECONDS) return {};
   return {
     holdTime: goDuration(holdSeconds),
-    keepaliveTime: goDuration(Math.floor(holdSeconds / 3)),
+    keepaliveTime: goDuration(keepaliveSecondsOf(holdSeconds)),
   };
 }
 
@@ -29,4 +29,9 @@ function goDuration(seconds: number): string {
   const hours = seconds >= 3_600 ? `${Math.floor(seconds / 3_600)}h` : '';
   const minutes = seconds >= 60 ? `${Math.floor(seconds / 60) % 60}m` : '';
   return `${hours}${minutes}${seconds % 60}s`;
+}
+
+/** Sluice's keepalive time is always a third of its hold time. */
+export function keepaliveSecondsOf(holdSeconds: number): number {
+  return Math.floor(holdSeconds / 3);
 }

@@ -138,7 +138,7 @@ function incompleteFilter(session: Filters, keepAll: string | undefined): readon
   ];
 }
 
-/** What another shared neighbor may send is no finding, because one filter must serve both. */
+/** The config has one filter, so routes that another shared neighbor may send cause no warning. */
 function openedFilter(
   { node, peer, planned = [], running, foreign }: Filters,
   theirs: readonly PrefixFilter[],

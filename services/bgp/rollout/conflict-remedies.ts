@@ -2,7 +2,7 @@
 import { BFD_PROFILE, PASSWORD_SECRET } from '../../../core/annotations.ts';
 import { settings } from '../../../core/events/apis.ts';
 import type { BgpConfig } from '../../../core/events/bgp.ts';
-import { holdSecondsOf } from '../../../core/hold-time.ts';
+import { holdSecondsOf, keepaliveSecondsOf } from '../../../core/hold-time.ts';
 import { canonicalJson } from '../../../core/json.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { nodesOf, selectorOf } from '../../../core/routing/node-choice.ts';
@@ -24,6 +24,9 @@ const TIMER_GUIDE: string = 'docs/guide/existing-bgp.md#change-a-timer';
 const METALLB_PASSWORD: string =
   'MetalLB names a Secret only with its option --frrk8s-secret-passthrough, which came after ' +
   '0.16.1; without that option, leave this neighbor out of the config';
+
+const keepaliveFor = (holdTime: string): string =>
+  `${keepaliveSecondsOf(holdSecondsOf(holdTime) ?? 0)}s`;
 
 /** An instance serves one cycle. */
 export class ConflictRemedies {
@@ -95,9 +98,8 @@ export class ConflictRemedies {
     return field === 'ebgpMultiHop' && api ? set(`ebgpMultiHop of ${name}`) : undefined;
   }
 
-  /** Sluice's keepalive time is always a third of its hold time. */
   #hasUsualKeepalive({ other }: ForeignConflict): boolean {
-    const usual = `${Math.floor((holdSecondsOf(other) ?? 0) / 3)}s`;
+    const usual = keepaliveFor(other);
     return (this.#shared ?? []).every(
       ({ neighbor }) => neighbor.session['keepaliveTime'] === usual,
     );
@@ -128,10 +130,8 @@ export class ConflictRemedies {
       return `take ${node} out of ${object} for its turn (${TIMER_GUIDE})`;
     const place = `${placeOf(conflict)} in ${object}, which may restart its sessions`;
     if (own === '') return `remove ${field} from ${place}`;
-    if (field === 'holdTime') {
-      const keepalive = `${Math.floor((holdSecondsOf(own) ?? 0) / 3)}s`;
-      return `set holdTime to ${own} and keepaliveTime to ${keepalive} for ${place}`;
-    }
+    if (field === 'holdTime')
+      return `set holdTime to ${own} and keepaliveTime to ${keepaliveFor(own)} for ${place}`;
     const copy =
       part === 'neighbor' && field === 'bfdProfile' ? `copy the profile ${own}, and ` : '';
     const path = field === 'passwordSecret' ? 'passwordSecret.name' : field;
