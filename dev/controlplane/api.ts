@@ -1,5 +1,6 @@
 /** A small client of the API server for tests and the demo. */
 import { Agent, request as httpsRequest } from 'node:https';
+import { eventually, type Waiting } from './wait.ts';
 
 /** The address and the credentials of an API server. `ca` is PEM. */
 export interface ApiAddress {
@@ -42,6 +43,7 @@ export interface ApiObject {
 const json = 'application/json';
 const mergePatch = 'application/merge-patch+json';
 const applyPatch = 'application/apply-patch+yaml';
+const BUSY_WAIT: Waiting = { withinMs: 30_000, everyMs: 200 };
 
 /** Opens a client that keeps its connections and checks the server's certificate. */
 export function openApi(address: ApiAddress, idleMs = 30_000): Api {
@@ -55,7 +57,11 @@ export function openApi(address: ApiAddress, idleMs = 30_000): Api {
     body?: unknown,
     contentType?: string,
   ): Promise<ApiAnswer['body']> => {
-    const answer = await call(method, path, body, contentType);
+    // The server answers 429 while it prepares the storage of a kind, and expects another attempt.
+    const answer = await eventually(`the server takes ${method} ${path}`, BUSY_WAIT, async () => {
+      const attempt: ApiAnswer = await call(method, path, body, contentType);
+      return attempt.status !== 429 && attempt;
+    });
     if (answer.status < 300) return answer.body;
     const why = answer.body?.message ?? JSON.stringify(answer.body);
     throw new Error(`${method} ${path}: ${answer.status} ${why}`);
