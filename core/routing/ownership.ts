@@ -1,7 +1,8 @@
 /** Which objects of BGP routing belong to Sluice, and what bgp has decided about them. */
-import { isManaged, isOptedIn } from '../annotations.ts';
+import { ADVERTISED, isManaged, isOptedIn } from '../annotations.ts';
 import { type Copy, isDrainedName } from '../copies.ts';
 import type { ManagedKind, ManagedObject } from '../events/bgp.ts';
+import { parseJson, property } from '../json.ts';
 import { keyOf, type ObjectDecided, type RoutingFacts } from './facts.ts';
 import { isFrrName } from './managed-object.ts';
 import { exclusionOf, nodesOf, selectorOf, wholeZone } from './node-choice.ts';
@@ -66,6 +67,22 @@ export const foreignAdvertisements = (facts: RoutingFacts): readonly ManagedObje
 /** The copies that our RouteAdvertisements have led to. */
 export const ownCopies = (facts: RoutingFacts): readonly Copy[] =>
   [...facts.copies.all()].filter(({ advertisements }) => isOrWasOurs(facts, advertisements));
+
+/** Releases up to 0.6.0 began an edit by removing the label from an FRRConfiguration. */
+export const removesLabel = (decided: ObjectDecided | undefined): boolean =>
+  decided?.desired === 'present' && decided.removedLabels.includes(ADVERTISED);
+
+/** Whether OVN-Kubernetes deletes the copies of this object, because it lacks our label. */
+export function isDeselected(facts: RoutingFacts, { name, labels }: ManagedObject): boolean {
+  if (removesLabel(decidedOn(facts, 'FRRConfiguration', name))) return true;
+  if (labels[ADVERTISED] === 'true') return false;
+  // The RouteAdvertisements of the original operator needs no label.
+  const needsLabel = ({ spec }: ManagedObject): boolean =>
+    property(parseJson(spec), 'frrConfigurationSelector', 'matchLabels', ADVERTISED) === 'true';
+  return facts
+    .objectsOf('RouteAdvertisements')
+    .some((one) => isOurs(facts, one) && needsLabel(one));
+}
 
 /** The hosts that the FRRConfiguration leaves out, or will leave out after a pending write. */
 export function excludedHosts(facts: RoutingFacts, name: string): ReadonlySet<string> {

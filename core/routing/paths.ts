@@ -10,7 +10,13 @@ import type { RoutingFacts } from './facts.ts';
 import { parseFrrSpec } from './frr-spec.ts';
 import { liesIn, shapeOf } from './networks.ts';
 import { hostOf, matches, nodesOf, selectorOf } from './node-choice.ts';
-import { decidedOn, excludedHosts, ownCopies, ownFrrConfigurations } from './ownership.ts';
+import {
+  decidedOn,
+  excludedHosts,
+  isDeselected,
+  ownCopies,
+  ownFrrConfigurations,
+} from './ownership.ts';
 import { DEFAULT_VRF, readyNodes, SessionLookup } from './sessions.ts';
 
 export { readyNodes };
@@ -30,11 +36,11 @@ export interface Path {
   readonly ownPrefixes: readonly string[];
   /** A drain takes its routes away, or has done so. */
   readonly isDrained: boolean;
-  /** A rollout or a deletion takes its routes away, or has done so. */
+  /** A rollout, a deletion or a lost label takes its routes away, or has done so. */
   readonly isWithdrawn: boolean;
   /** From when its report must be newer than its settings. */
   readonly confirmedMs: number;
-  /** When its latest copy was made; 0 = it has none. */
+  /** When its latest copy was made, or may have been; 0 = never. */
   readonly copiedMs: number;
   /** From when the neighbor also has its routes. */
   readonly carriesMs: number;
@@ -51,16 +57,19 @@ export function reportedPaths(facts: RoutingFacts): readonly Path[] {
   const subnets = layer2Subnets(facts);
   const sessions = new SessionLookup(facts);
   const copiesAt = Map.groupBy(ownCopies(facts), ({ source, node }) => `${source}/${node}`);
-  return ownFrrConfigurations(facts).flatMap(({ name: source, spec, deleting }) => {
+  return ownFrrConfigurations(facts).flatMap((observed) => {
+    const { name: source, spec, deleting } = observed;
     const decided = decidedOn(facts, 'FRRConfiguration', source);
-    const isEnding = deleting || decided?.desired === 'absent';
+    const isEnding = deleting || decided?.desired === 'absent' || isDeselected(facts, observed);
+    // A late watcher still shows the copies that were deleted while the label was missing.
+    const relabelledMs = facts.relabelledMs.get(source) ?? 0;
     const excluded = excludedHosts(facts, source);
     return runningOf(facts, spec, sessions).map(({ node, address: peer, session }): Path => {
       const family = familyOf(peer);
       const copies = copiesAt.get(`${source}/${node}`) ?? [];
       const prefixes = offeredBy(copies, subnets.get(family) ?? new Set());
       const confirmedMs = facts.reports.confirmedMs(node, peer, session);
-      const copiedMs = Math.max(0, ...copies.map(({ createdMs }) => createdMs));
+      const copiedMs = Math.max(relabelledMs, ...copies.map(({ createdMs }) => createdMs));
       const carriesMs = Math.max(confirmedMs, copiedMs + ROUTES_DELAY_MS);
       const isDrained = facts.drained.has(node) || excluded.has(hostOf(facts, node));
       const isDropped =

@@ -9,6 +9,7 @@ import { selectionTopics, type TopicKind } from '../../core/kinds.ts';
 import { nodeSubnets, primaryIfaddr } from '../../core/node-annotations.ts';
 import { applyRoutingFact, setMember } from '../../core/routing/apply.ts';
 import { keyOf } from '../../core/routing/facts.ts';
+import { decidedOn, removesLabel } from '../../core/routing/ownership.ts';
 import type { State } from './state/state.ts';
 import { nodeNetworksOf } from './networks/taken-subnets.ts';
 
@@ -18,7 +19,7 @@ export function apply(state: State, { stream, sequence, atMs, event }: StoredEve
   // A replay includes ignored events. They must not advance the clock.
   if (ignores.includes(topicOf(event).kind)) return;
   state.advanceTime(atMs);
-  if (stream === 'bgp') return applyOwn(state, event);
+  if (stream === 'bgp') return applyOwn(state, event, atMs);
   if (event.kind === 'NeighborsObserved')
     state.reports.observeReplacements(event.replacements?.nodes ?? [], atMs);
   const changes = [applyFact(state, event), applyRoutingFact(state, event, { sequence, atMs })];
@@ -26,7 +27,7 @@ export function apply(state: State, { stream, sequence, atMs, event }: StoredEve
 }
 
 /** Its own decisions: after a restart, and in every cycle. */
-function applyOwn(state: State, event: Event): void {
+function applyOwn(state: State, event: Event, atMs: number): void {
   switch (event.kind) {
     case 'BgpConfigDecided':
       state.configsDecided.set(idOf(event), event);
@@ -35,9 +36,8 @@ function applyOwn(state: State, event: Event): void {
       state.routingsDecided.set(idOf(event), event);
       break;
     case 'ObjectDecided':
+      if (event.object === 'FRRConfiguration') noteFrrDecision(state, event.name, atMs);
       state.objectsDecided.set(keyOf(event.object, event.name), event);
-      // Rollouts and drains take account of what is decided for the other zones.
-      if (event.object === 'FRRConfiguration') state.dirty = true;
       break;
     case 'ResourceForgotten': {
       const decided = isRoutingTopic(event.resource) ? state.routingsDecided : state.configsDecided;
@@ -46,6 +46,12 @@ function applyOwn(state: State, event: Event): void {
     }
     default:
   }
+}
+
+/** Rollouts and drains take account of what is decided for the other zones. */
+function noteFrrDecision(state: State, name: string, atMs: number): void {
+  state.dirty = true;
+  if (removesLabel(decidedOn(state, 'FRRConfiguration', name))) state.relabelledMs.set(name, atMs);
 }
 
 /** Returns whether the event can change a decision. */

@@ -27,6 +27,10 @@ const selectsEverything = {
   },
 };
 
+/** Pods start in any order, so bgp may decide by what the log showed before the upgrade. */
+const withLateWatcher = async (name) =>
+  name === 'watcher' ? ['sh', '-c', 'sleep 8; exec "$@"', 'sh'] : [];
+
 describeRealBgp('a routed network with real FRR', function (ground) {
   this.timeout(900_000);
   steps();
@@ -108,12 +112,16 @@ describeRealBgp('a routed network with real FRR', function (ground) {
     // Without OVN-Kubernetes the copies stay, so the release waits after its first step.
     await system.ovnk.stop();
     await site.edit({ ...WITH_BFD, remoteASN: 64_521 });
-    await system.startServices({ checkout });
+    // The watcher of the release sees the edit, but ends before the first write.
+    await system.startServices({ checkout, names: ['watcher'] });
+    await sleep(RELOAD_MS);
+    await system.services.stop();
+    await system.startServices({ checkout, names: ['bgp', 'publisher'] });
     const isWithdrawn = () => !('sluice.dev/advertised' in frrObject('a').metadata.labels);
     await system.until('the first zone is withdrawn', isWithdrawn);
     await system.services.stop();
     system.ovnk = openOvnk(system.plane);
-    await system.startServices();
+    await system.startServices({ enter: withLateWatcher });
     await site.untilCondition('SessionsDown', 'SessionsEstablished');
     await sleep(RELOAD_MS);
     assert.equal(site.routes.length, 1);

@@ -1,0 +1,52 @@
+/** OVN-Kubernetes deletes the copies of an object that loses its label, so it gives no cover. */
+import assert from 'node:assert/strict';
+import { ADVERTISED } from '../../../core/annotations.ts';
+import { updateOvnk } from './ovnk.ts';
+import { APPLIED, configIn, MINUTE, nextHops, routed, zonesWith } from './routed.ts';
+
+const ZONE_B = 'cudn-bgp-us-east-1b';
+
+function removeLabel(cluster) {
+  const { [ADVERTISED]: _, ...labels } = cluster.object('FRRConfiguration', ZONE_B).labels;
+  cluster.put('FRRConfiguration', ZONE_B, { labels });
+}
+
+/** Releases up to 0.6.0 began an edit like this. The watcher has not seen the write. */
+function restartAfterWithdrawal(cluster) {
+  const last = cluster.log.findLast(({ event }) => event.name === ZONE_B && 'desired' in event);
+  const { [ADVERTISED]: _, ...labels } = last.event.labels;
+  const event = { ...last.event, labels, removedLabels: [ADVERTISED] };
+  cluster.restart(cluster.log.map((stored) => (stored === last ? { ...last, event } : stored)));
+}
+
+const beginEdit = (cluster) =>
+  cluster.config({ ...configIn(cluster), connectTime: '5s', generation: 2 }).decide();
+
+/** A neighbor needs seconds to learn the routes of a new copy, so the other router must stay. */
+async function assertOtherRouterStays(cluster) {
+  updateOvnk(cluster);
+  assert.equal(nextHops(cluster), 'a');
+  await cluster.react();
+  assert.match(nextHops(cluster), /a/);
+  await cluster.rest();
+  await cluster.pass(20 * MINUTE);
+  assert.equal(cluster.condition(APPLIED), 'True Applied');
+  assert.deepEqual([zonesWith(cluster, '"5s"'), nextHops(cluster)], ['ab', 'ab']);
+}
+
+describe('a router whose FRRConfiguration has lost its label', () => {
+  it('gives no cover, although its copy still exists', async () => {
+    const cluster = await routed('ab');
+    removeLabel(cluster);
+    beginEdit(cluster);
+    await assertOtherRouterStays(cluster);
+  });
+
+  it('gives no cover if an earlier release has removed it, and the watcher is late', async () => {
+    const cluster = await routed('ab');
+    restartAfterWithdrawal(cluster);
+    beginEdit(cluster);
+    removeLabel(cluster);
+    await assertOtherRouterStays(cluster);
+  });
+});
