@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { FIRST, type Racks, routedRacks, SECOND } from './rollouts/racks.ts';
 import { establishedIn } from './rollouts/truth.ts';
+import { configOf, configsOf } from './routing/truth.ts';
 
 const ONE_RACK = ['n1', 'n4'];
 const ONE_IN_EACH_RACK = ['n1', 'n2'];
@@ -174,6 +175,25 @@ describe('a stopped router', function () {
       assert.equal(await racks.outageSeconds(6), 0);
       assert.deepEqual([racks.hops(FIRST), racks.hops(SECOND)], ['n1', 'n1']);
     });
+
+  it('finishes a correct edit by the advised command, after a cut has made it step in', async () => {
+    const racks = await routedRacks(ONE_RACK);
+    racks.edit({ connectSeconds: 20 });
+    await racks.pass(0.2);
+    setDown(racks, 'n1', true);
+    cordon(racks, 'n4');
+    await racks.pass(8);
+    setDown(racks, 'n1', false);
+    cordon(racks, 'n4', false);
+    assert.equal(await racks.outageSeconds(15), 0);
+    assert.match(racks.applied().message, /n1 .* steps in with the old ones/);
+    const [, key, value] = /annotate .* (\S+)=(\S+)/.exec(racks.applied().message);
+    const config = structuredClone(configOf(racks.state));
+    config.metadata.annotations = { ...config.metadata.annotations, [key]: value };
+    racks.state.server.set(configsOf(racks.state.shape), 'cluster', config);
+    assert.equal(await racks.outageSeconds(15), 0);
+    racks.assertFinished();
+  });
 
   it('steps in when the other router is deleted', async () => {
     const racks = await stopped(ONE_RACK);

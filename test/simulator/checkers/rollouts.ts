@@ -1,5 +1,7 @@
 /** Edits end, undos restore, drained routers leave and return, and no withdrawal is endless. */
+import { TURN_PREFIX } from '../../../core/annotations.ts';
 import { must } from '../../../core/assert.ts';
+import { FRR_CONFIGURATIONS } from '../../../core/kinds.ts';
 import { MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
 import type { Condition } from '../../../dev/emulators/ovnk/objects.ts';
 import type { Checker } from '../checker.ts';
@@ -15,7 +17,7 @@ import {
   stepsSoFar,
 } from '../rollouts/truth.ts';
 import { zoneOf } from '../routing/objects.ts';
-import { configOf, statusOf } from '../routing/truth.ts';
+import { configOf, metaOf, statusOf } from '../routing/truth.ts';
 import type { Simulation } from '../simulation.ts';
 
 /** A state of a living router that must end within a limit, once nothing else happens. */
@@ -195,9 +197,14 @@ export const rolloutEnds = (): Checker => ({
   finally: judge,
 });
 
+const hasSteppedIn = ({ server }: Simulation, node: string): boolean =>
+  server
+    .list(FRR_CONFIGURATIONS)
+    .some((object) => metaOf(object).labels?.[`${TURN_PREFIX}${node}`]?.endsWith('.fallback'));
+
 /** A correct edit finishes by itself. What excuses an unfinished one is never a message. */
 function judge(state: Simulation): readonly string[] {
-  const { routers, dead, drained, isMistyped, isCrowded } = administratorOf(state);
+  const { routers, dead, drained, everCut, isMistyped, isCrowded } = administratorOf(state);
   // Only a shrunk plan ends so.
   if (dead.size > 0) return [];
   const { conditions = [], phase } = statusOf(configOf(state));
@@ -222,8 +229,12 @@ function judge(state: Simulation): readonly string[] {
     isLastOf(routers, node) || isLastOf(withSameNeighbors(state, node), node);
   const waitsForMove = (node: string): boolean =>
     isMoveHeld && hasSession(state, node) && hasCurrentSettings(state, node);
+  // A cut during a turn looks like a mistake, and a router that has stepped in waits for a consent.
+  const stepsInAfterCut = (node: string): boolean =>
+    everCut.has(node) && hasSession(state, node) && hasSteppedIn(state, node);
   const excuses = {
     'a mistake stopped a rollout': isMistyped,
+    'a cut stopped a rollout': behind.some(stepsInAfterCut),
     'a full endpoint blocked a rollout': isCrowded,
     'a drain held a rollout': behind.every(isLastInService) || behind.every(waitsForMove),
   };

@@ -44,6 +44,8 @@ export class Administrator {
   readonly history: Settings[] = [];
   /** The node or the neighbors whose sessions a firewall has cut. */
   cut: readonly string[] = [];
+  /** Those that it has cut at any time. */
+  readonly everCut = new Set<string>();
   /** Another cluster has as many peers as Sluice allows on an endpoint. */
   isCrowded = false;
   readonly #state: Simulation;
@@ -202,6 +204,7 @@ export class Administrator {
   #cut(ends: readonly string[]): string {
     const { silentPeers } = this.#external;
     this.cut = ends;
+    for (const end of ends) this.everCut.add(end);
     silentPeers.clear();
     for (const end of ends) silentPeers.add(end);
     this.#external.stir();
