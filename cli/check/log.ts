@@ -104,7 +104,8 @@ function componentFinding(one: ComponentNow, namespace: string): Finding {
   const advice = isFine
     ? ''
     : 'follow docs/operate/troubleshooting.md, and see: ' +
-      `kubectl -n ${namespace} logs --prefix -l app.kubernetes.io/component=${one.component}`;
+      `kubectl -n ${namespace} logs --prefix --tail=50 ` +
+      `-l app.kubernetes.io/component=${one.component}`;
   return { check, state: isFine ? 'ok' : 'problem', detail: stateText(one), advice };
 }
 
