@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { FIRST, type Racks, routedRacks, SECOND } from './rollouts/racks.ts';
 import { establishedIn } from './rollouts/truth.ts';
-import { configOf, configsOf } from './routing/truth.ts';
+import { configOf, configsOf, metaOf } from './routing/truth.ts';
 
 const ONE_RACK = ['n1', 'n4'];
 const ONE_IN_EACH_RACK = ['n1', 'n2'];
@@ -187,10 +187,11 @@ describe('a stopped router', function () {
     cordon(racks, 'n4', false);
     assert.equal(await racks.outageSeconds(15), 0);
     assert.match(racks.applied().message, /n1 .* steps in with the old ones/);
-    const [, key, value] = /annotate .* (\S+)=(\S+)/.exec(racks.applied().message);
-    const config = structuredClone(configOf(racks.state));
-    config.metadata.annotations = { ...config.metadata.annotations, [key]: value };
-    racks.state.server.set(configsOf(racks.state.shape), 'cluster', config);
+    const [, key = '', value] = /annotate .* (\S+)=(\S+)/.exec(racks.applied().message) ?? [];
+    const config = configOf(racks.state);
+    const annotations = { ...metaOf(config).annotations, [key]: value };
+    const metadata = { ...metaOf(config), annotations };
+    racks.state.server.set(configsOf(racks.state.shape), 'cluster', { ...config, metadata });
     assert.equal(await racks.outageSeconds(15), 0);
     racks.assertFinished();
   });

@@ -28,7 +28,7 @@ const selectsEverything = {
 };
 
 /** Pods start in any order, so bgp may decide by what the log showed before the upgrade. */
-const withLateWatcher = async (name) =>
+const withLateWatcher = async (name: string) =>
   name === 'watcher' ? ['sh', '-c', 'sleep 8; exec "$@"', 'sh'] : [];
 
 describeRealBgp('a routed network with real FRR', function (ground) {

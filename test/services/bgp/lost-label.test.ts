@@ -1,29 +1,33 @@
 /** OVN-Kubernetes deletes the copies of an object that loses its label, so it gives no cover. */
 import assert from 'node:assert/strict';
 import { ADVERTISED } from '../../../core/annotations.ts';
+import { same } from '../../../core/json.ts';
+import type { BgpBench } from './bench.ts';
 import { updateOvnk } from './ovnk.ts';
 import { APPLIED, configIn, MINUTE, nextHops, routed, zonesWith } from './routed.ts';
 
 const ZONE_B = 'cudn-bgp-us-east-1b';
 
-function removeLabel(cluster) {
-  const { [ADVERTISED]: _, ...labels } = cluster.object('FRRConfiguration', ZONE_B).labels;
+function removeLabel(cluster: BgpBench) {
+  const { [ADVERTISED]: _, ...labels } = cluster.object('FRRConfiguration', ZONE_B)?.labels ?? {};
   cluster.put('FRRConfiguration', ZONE_B, { labels });
 }
 
 /** Releases up to 0.6.0 began an edit like this. The watcher has not seen the write. */
-function restartAfterWithdrawal(cluster) {
-  const last = cluster.log.findLast(({ event }) => event.name === ZONE_B && 'desired' in event);
-  const { [ADVERTISED]: _, ...labels } = last.event.labels;
-  const event = { ...last.event, labels, removedLabels: [ADVERTISED] };
-  cluster.restart(cluster.log.map((stored) => (stored === last ? { ...last, event } : stored)));
+function restartAfterWithdrawal(cluster: BgpBench) {
+  const decided = cluster.desired.get(`FRRConfiguration/${ZONE_B}`);
+  assert.ok(decided?.desired === 'present');
+  const { [ADVERTISED]: _, ...labels } = decided.labels;
+  const event = { ...decided, labels, removedLabels: [ADVERTISED] };
+  const last = cluster.log.findLast((stored) => same(stored.event, decided));
+  cluster.restart(cluster.log.map((stored) => (stored === last ? { ...stored, event } : stored)));
 }
 
-const beginEdit = (cluster) =>
+const beginEdit = (cluster: BgpBench) =>
   cluster.config({ ...configIn(cluster), connectTime: '5s', generation: 2 }).decide();
 
 /** A neighbor needs seconds to learn the routes of a new copy, so the other router must stay. */
-async function assertOtherRouterStays(cluster) {
+async function assertOtherRouterStays(cluster: BgpBench) {
   updateOvnk(cluster);
   assert.equal(nextHops(cluster), 'a');
   await cluster.react();
