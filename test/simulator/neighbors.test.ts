@@ -176,7 +176,7 @@ describe('a stopped router', function () {
       assert.deepEqual([racks.hops(FIRST), racks.hops(SECOND)], ['n1', 'n1']);
     });
 
-  it('finishes a correct edit by the advised command, after a cut has made it step in', async () => {
+  it('finishes by the advised command after a cut has made it step in', async () => {
     const racks = await routedRacks(ONE_RACK);
     racks.edit({ connectSeconds: 20 });
     await racks.pass(0.2);

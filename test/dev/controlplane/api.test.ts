@@ -33,7 +33,7 @@ describe("the tests' client of the API server", () => {
     });
   });
 
-  it('asks again while the storage of a kind is being prepared, but not after a refusal', async () => {
+  it('asks again while the server prepares a kind, but not after a refusal', async () => {
     const statuses = [429, 200, 403, 200];
     const inTurn: RequestListener = (_, response) =>
       response.writeHead(statuses.shift() ?? 500).end('{"items": []}');
