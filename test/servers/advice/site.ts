@@ -5,6 +5,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { isFrrName } from '../../../core/routing/managed-object.ts';
 import { node, zones } from '../../../dev/cluster/bgp-objects.ts';
 import { type BgpSystem, openBgpSystem } from '../../../dev/cluster/bgp-system.ts';
+import { pathOf } from '../../../dev/controlplane/api.ts';
 import { repository } from '../../../dev/controlplane/go-module.ts';
 import { run } from '../../../dev/controlplane/helm.ts';
 import { findTools } from '../../../dev/controlplane/tools.ts';
@@ -121,10 +122,14 @@ export class Site {
     return { code, text: out + err };
   }
 
+  /** Waits for sessions that are just connecting, because the plan rightly warns of them. */
   plan(...objects: Manifest[]) {
     const file = join(this.system.plane.folder, 'planned.json');
     writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }));
-    return this.sluice('plan', '--fail-on', 'warning', '-f', file);
+    return eventually('no session is down', { withinMs: 60_000, everyMs: 200 }, async () => {
+      const answer = await this.sluice('plan', '--fail-on', 'warning', '-f', file);
+      return !/^Warning: the BGP session .* is down/m.test(answer.text) && answer;
+    });
   }
 
   /** Waits until the answer of a command matches. Returns the groups of the match. */
@@ -145,8 +150,20 @@ export class Site {
 
   /** Applies objects, and waits until Sluice has seen them. */
   async apply(...objects: Manifest[]) {
-    for (const object of objects) await this.system.api.apply(object);
+    for (const object of objects) await this.#applyOne(object);
     await this.system.untilIdle(300);
+  }
+
+  /** On a busy machine, a quiet log may only mean that the watcher is late. */
+  async #applyOne(object: Manifest) {
+    const { api } = this.system;
+    const logged = async () => (await this.system.writeCounts())['WATCHER'];
+    const [before, { body }] = [await logged(), await api.call('GET', pathOf(object))];
+    const { metadata } = await api.apply(object);
+    if (object.kind !== 'FRRConfiguration' || metadata.generation === body.metadata?.generation)
+      return;
+    const isLogged = async () => (await logged()) !== before;
+    await eventually('the watcher logs the change', { withinMs: 60_000 }, isLogged);
   }
 
   /** Waits until the neighbors have this many sessions with the nodes. */
