@@ -2,8 +2,9 @@
  * At any time, by its own table: a neighbor that had two working routers keeps a route. In a cloud
  * all endpoints feed one table, which `last-path.ts` judges.
  */
+import { ROUTES_DELAY_MS } from '../../../core/rollout.ts';
 import type { Checker } from '../checker.ts';
-import { administratorOf, establishedIn, nextHopsAt } from '../rollouts/truth.ts';
+import { administratorOf, establishedIn, nextHopsAt, stepsSoFar } from '../rollouts/truth.ts';
 import { zoneOf } from '../routing/objects.ts';
 import type { Simulation } from '../simulation.ts';
 import { hasPathJustFailed } from './last-path.ts';
@@ -53,5 +54,11 @@ function isWithdrawnInVain(state: Simulation, neighbor: string): boolean {
   const isMeantToStay = routers.some((node) => zoneOf(node) === zone?.name && !drained.has(node));
   const sessions = establishedIn(state).filter(({ peer }) => peer === neighbor);
   const isWithdrawn = sessions.length > 0 && sessions.every(({ node }) => drained.has(node));
-  return isMeantToStay && isWithdrawn && !hasPathJustFailed(state);
+  return isMeantToStay && isWithdrawn && !hasPathJustFailed(state) && !hasJustGrown(state);
+}
+
+/** A withdrawal that FRR is about to apply was decided before the new router existed. */
+function hasJustGrown(state: Simulation): boolean {
+  const addedMs = stepsSoFar(state).findLast(({ kind }) => kind === 'router added')?.atMs;
+  return state.scheduler.nowMs - (addedMs ?? -Infinity) < ROUTES_DELAY_MS;
 }
