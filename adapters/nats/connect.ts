@@ -2,7 +2,7 @@
 import { accessSync, readFileSync } from 'node:fs';
 import { isIP, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import tls from 'node:tls';
+import tls, { type PeerCertificate, type TLSSocket } from 'node:tls';
 import {
   type ConnectionOptions,
   createInbox,
@@ -21,8 +21,10 @@ import {
   NatsConnectionImpl,
   setTransportFactory,
 } from 'nats/lib/nats-base-client/internal_mod.js';
+import { ServerImpl } from 'nats/lib/nats-base-client/servers.js';
 import { NodeTransport } from 'nats/lib/src/node_transport.js';
 import { sleep } from '../clock.ts';
+import { identityError } from './certificate.ts';
 import {
   type Connection,
   type Delivery,
@@ -106,6 +108,7 @@ class StreamTransport extends NodeTransport {
   readonly #open: Dial;
   readonly #silence: Silence;
   #stream: Duplex | undefined;
+  #host = '';
   #isAbandoned = false;
 
   constructor(open: Dial, silence: Silence) {
@@ -121,11 +124,28 @@ class StreamTransport extends NodeTransport {
     return this.#stream as Socket;
   }
 
-  /** Each server's certificate is checked against its own name, not that of the first one. */
+  /** Each server is asked for the certificate of its own name, not that of the first one. */
   override connect(...[server, options]: Parameters<NodeTransport['connect']>): Promise<void> {
     const { hostname, port } = server;
     const tlsName = isIP(hostname) === 0 ? hostname : server.tlsName;
+    this.#host = hostname;
     return super.connect({ hostname, port, tlsName }, options);
+  }
+
+  /** Also runs without TLS options, if the server requires TLS. */
+  override startTLS(): Promise<TLSSocket> {
+    const { servers = [] } = this.options;
+    const configuredHosts = [servers].flat().map((url) => new ServerImpl(url).hostname);
+    // The client tells Node no address, so Node would check the name `localhost` instead.
+    const checkServerIdentity = (_: string, certificate: PeerCertificate): Error | undefined =>
+      identityError(certificate, this.#host, configuredHosts);
+    const checked = { ...this.options.tls, checkServerIdentity };
+    this.options = { ...this.options, tls: checked };
+    return new Promise((resolve, reject) => {
+      // The client has no listener while it reads its files, so a reset would end the process.
+      this.socket.on('error', reject);
+      super.startTLS().then(resolve, reject);
+    });
   }
 
   override setupHandlers(): void {

@@ -185,8 +185,11 @@ export interface ServerCertificate {
   readonly key: string;
 }
 
-/** For 127.0.0.1 and `host`, good for a day. */
-export function loopbackCertificate(host = 'localhost'): ServerCertificate {
+/** For `host` and `addresses`, good for a day. */
+export function loopbackCertificate(
+  host = 'localhost',
+  addresses: readonly (readonly number[])[] = [[127, 0, 0, 1]],
+): ServerCertificate {
   const authority = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const server = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const name = 'Sluice test authority';
@@ -195,7 +198,7 @@ export function loopbackCertificate(host = 'localhost'): ServerCertificate {
     certificate({ issuer: name, subject, subjectKey, signer: authority.privateKey, extensions });
   return {
     ca: issue(name, authority.publicKey, isAuthority),
-    cert: issue('Sluice test webhook', server.publicKey, isAtLoopback(host)),
+    cert: issue('Sluice test webhook', server.publicKey, alternativeNames(host, addresses)),
     key: String(key),
   };
 }
@@ -228,8 +231,9 @@ const subjectAltName = identifier('551d11');
 
 const isAuthority = sequence(sequence(basicConstraints, yes, octets(sequence(yes))));
 
-function isAtLoopback(host: string): Buffer {
-  const names = sequence(der(0x82, Buffer.from(host)), der(0x87, Buffer.from([127, 0, 0, 1])));
+function alternativeNames(host: string, addresses: readonly (readonly number[])[]): Buffer {
+  const encoded = addresses.map((bytes) => der(0x87, Buffer.from(bytes)));
+  const names = sequence(der(0x82, Buffer.from(host)), ...encoded);
   return sequence(sequence(subjectAltName, octets(names)));
 }
 
