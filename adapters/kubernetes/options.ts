@@ -67,7 +67,8 @@ export interface ClusterOptions extends Partial<Timing> {
 }
 
 const usual: Timing = {
-  deadlineMs: 30_000,
+  // The server allows a write 34 s, of which a single webhook may take 30 s.
+  deadlineMs: 35_000,
   answerMs: 4_000,
   listMs: 300_000,
   watchSeconds: 6,

@@ -85,6 +85,20 @@ describe('a request to the Kubernetes API', () => {
     assert.deepEqual([status, message], [0, 'no answer within 900 ms']);
   });
 
+  it('waits for a write as long as the server does, which is 34 s', async () => {
+    const here = await setting();
+    mock.timers.enable({ apis: ['setTimeout'] });
+    const pooled = here.cluster.request(patch, patient);
+    await here.api.next();
+    mock.timers.tick(4_000);
+    assert.equal((await pooled).status, 0);
+    const repeated = here.cluster.request(patch, patient);
+    const sent = await here.api.next();
+    mock.timers.tick(34_500);
+    sent.json(504, { kind: 'Status', message: 'request did not complete' });
+    assert.equal((await repeated).message, 'request did not complete');
+  });
+
   it('is cancelled when its signal is aborted', async () => {
     const here = await setting();
     const control = new AbortController();
