@@ -7,6 +7,7 @@ export {
   planOf,
   stoppedBy,
 } from './plan/addresses.ts';
+export { type Applied, appliedTo, LABEL_SELECTORS } from './plan/applied.ts';
 export { type BgpPlan, bgpPlanOf, missingForBgpPlan, type ObjectChange } from './plan/bgp.ts';
 export type { ClaimChange } from './plan/claims.ts';
 export { drainRisks } from './plan/egress-routes.ts';

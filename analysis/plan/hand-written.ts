@@ -1,12 +1,6 @@
 /** What a plan can tell about BGP that Sluice does not write, and where it cannot tell. */
 import { familyOf } from '../../core/address.ts';
-import {
-  ADVERTISE,
-  ADVERTISED,
-  isManaged,
-  LAST_APPLIED,
-  NETWORK_REF,
-} from '../../core/annotations.ts';
+import { ADVERTISE, ADVERTISED, isManaged, NETWORK_REF } from '../../core/annotations.ts';
 import { differencesOf } from '../../core/collections/difference.ts';
 import type { ManagedKind } from '../../core/events/bgp.ts';
 import type { Fact } from '../../core/events/fact.ts';
@@ -20,6 +14,7 @@ import { transportOf } from '../bgp/routed/transport.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { kinds } from '../../core/kinds.ts';
 import { selectorAt } from '../bgp/egress-advertisements.ts';
+import { appliedTo } from './applied.ts';
 
 export const handWrittenKinds = [
   'RouteAdvertisements',
@@ -99,6 +94,8 @@ function hasContentOf(
   return differencesOf(property(manifest, 'spec') ?? {}, spec, 'spec', isCrdDefault).length === 0;
 }
 
+const hasSpec = (object: unknown): boolean => !same(property(object, 'spec') ?? {}, {});
+
 /**
  * Whether the manifest may change routes. One that the cluster has already does not. `live` is the
  * object on the API server, which has the passwords and the raw text that the log lacks.
@@ -122,9 +119,11 @@ export function changesHandWritten(
     const known = isLive ? (live ?? listed) : listed;
     const own = property(known, 'metadata', 'namespace');
     if (own && namespace && own !== namespace) return false;
-    // kubectl keeps what others have added to the last applied manifest.
-    const applied = parseJson(textOf(property(known, 'metadata', 'annotations', LAST_APPLIED)));
-    return [known, applied ?? known].some((object) => hasContentOf(object, manifest, isSelected));
+    const isSame = (object: unknown): boolean => hasContentOf(object, manifest, isSelected);
+    // An apply keeps what others have added to the last applied manifest.
+    const applied = appliedTo(known);
+    const earlier = [applied?.manifest, applied?.owned].filter(hasSpec);
+    return isSame(known) || (earlier.length > 0 && earlier.every(isSame));
   });
 }
 

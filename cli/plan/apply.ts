@@ -1,5 +1,6 @@
-/** Applies objects to a draft, as `kubectl apply` would. */
+/** Applies objects to a draft, as kubectl, Helm or a server-side apply would. */
 import {
+  appliedTo,
   betaRoutingOf,
   claimOf,
   cloudConfigurationOf,
@@ -22,7 +23,7 @@ import { claimNamed } from '../shared/object-name.ts';
 import type { Draft } from './draft.ts';
 import type { Planned } from './file.ts';
 import { keyOf } from './live.ts';
-import { applyTo, type Existing, existingOf } from './merge.ts';
+import { applyTo, byKubectl, type Existing, objectOf } from './merge.ts';
 
 export interface Applying {
   /** New objects are created at this time. */
@@ -30,8 +31,8 @@ export interface Applying {
   /** The objects as the cluster has them, by `Kind/name`. */
   readonly live?: ReadonlyMap<string, JsonObject>;
   /**
-   * For objects that only the log shows, the less likely result: omitted labels and annotations go,
-   * and the default selector stays beside new `matchLabels`.
+   * Where it is unknown what was applied, the less likely result: omitted labels and annotations
+   * go, and the default selector stays beside new `matchLabels`.
    */
   readonly worst?: boolean;
 }
@@ -64,8 +65,9 @@ export function applyObjects(
     const read = live?.get(keyOf(one));
     let before = results.get(keyOf(one));
     // The kubeconfig may name another cluster than that of the log.
-    if (read !== undefined && property(read, 'metadata', 'uid') === known?.uid)
-      before ??= existingOf(read);
+    const isSame = read !== undefined && property(read, 'metadata', 'uid') === known?.uid;
+    const applied = isSame && appliedTo(read);
+    if (applied) before ??= { live: read, applied };
     if (before === undefined && known !== undefined) {
       before = guessed(known, one, worst);
       assumed.push(...assumptionsOf(known, one));
@@ -83,8 +85,6 @@ export function applyObjects(
   }
   return assumed;
 }
-
-const objectOf = (value: unknown): JsonObject => (isObject(value) ? value : {});
 
 /** In a new object, a label without a value is empty. */
 function asCreated(object: JsonObject): JsonObject {
@@ -108,7 +108,7 @@ function guessed(known: object, one: Planned, worst: boolean): Existing {
     ...(property(known, 'cordoned') === true && { unschedulable: true }),
   };
   const live = { metadata, spec };
-  return { live, applied: worst ? { metadata: setByPeople(known) } : {} };
+  return { live, applied: byKubectl(worst ? { metadata: setByPeople(known) } : {}) };
 }
 
 /** The other annotations come from controllers. */
@@ -131,7 +131,7 @@ function assumptionsOf(known: object, one: Planned): readonly string[] {
   const kept = ['label', 'annotation'].flatMap((what) => {
     const given = objectOf(property(one.object, 'metadata', `${what}s`));
     return Object.keys(textsOf(setByPeople(known)[`${what}s`]))
-      .filter((key) => !Object.hasOwn(given, key))
+      .filter((key) => !Object.hasOwn(given, key) && key !== 'kubernetes.io/metadata.name')
       .map((key) => `${object} keeps the ${what} ${key}`);
   });
   return extendsDefault(known, one) ? [`${object} loses the default selector`, ...kept] : kept;

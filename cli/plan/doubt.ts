@@ -32,11 +32,14 @@ export function doubtOf(
     lost.length === 0 && harm.length > 0
       ? list(harm.map(({ cause }) => cause))
       : `the result for ${named} is ${lost.length > 0 ? 'no node' : 'another'}`;
-  const source = snapshot.knows('components') ? 'a kubeconfig for this cluster' : '--direct';
+  const source = snapshot.knows('components')
+    ? 'a kubeconfig for this cluster'
+    : '--direct, or a dump from kubectl get --show-managed-fields';
   return {
     isUnsafe: harm.length > 0,
     sentence:
-      `this plan assumes that ${list(assumed, 10)}. kubectl may do the opposite, depending on ` +
-      `what was applied before; then ${result}. With ${source}, plan knows`,
+      `this plan assumes that ${list(assumed, 10)}. The apply may do the opposite, depending on ` +
+      `what was applied before; then ${result}. Write what must stay into the file, or let plan ` +
+      `read who owns the fields: it needs ${source}`,
   };
 }

@@ -1,17 +1,11 @@
 /** Reads the objects that a file changes: only the cluster knows what was applied before. */
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import type { Options } from '../../adapters/command-line.ts';
-import { LAST_APPLIED } from '../../core/annotations.ts';
-import {
-  isObject,
-  type JsonObject,
-  type KubeObject,
-  parseJson,
-  property,
-  textOf,
-} from '../../core/json.ts';
+import { isObject, type JsonObject, type KubeObject } from '../../core/json.ts';
 import { FRR_NAMESPACE, kinds, withFrrIn } from '../../core/kinds.ts';
 import { namespaceNameOf } from '../../core/kube-object.ts';
+import type { KubeAnswer } from '../../core/ports.ts';
+import { listAll } from '../check/list.ts';
 import { Failure } from '../shared/failure.ts';
 import { claimPath } from '../shared/object-name.ts';
 import type { Planned } from './file.ts';
@@ -33,17 +27,15 @@ function listedKey(kind: Wanted['kind'], object: KubeObject): string {
   return keyOf({ kind, name: namespace + object.metadata.name });
 }
 
-/** The objects of a dump that say what was applied. Some tools remove that from the others. */
+/** The objects of a dump, or those that `--direct` has listed. */
 export const dumpedLive = (
   snapshot: Snapshot,
   wanted: readonly Planned[],
 ): readonly (readonly [string, JsonObject])[] =>
   [...new Set(wanted.map(({ kind }) => kind))].flatMap((kind) =>
-    (snapshot.rawObjects(kinds[kind].plural) ?? [])
-      .filter(({ metadata }) =>
-        isObject(parseJson(textOf(property(metadata, 'annotations', LAST_APPLIED)))),
-      )
-      .map((object) => [listedKey(kind, object), object] as const),
+    (snapshot.rawObjects(kinds[kind].plural) ?? []).map(
+      (object) => [listedKey(kind, object), object] as const,
+    ),
   );
 
 /** For more objects of a kind, one list is faster. */
@@ -63,17 +55,19 @@ export const liveReader =
     });
     if (config === undefined) return found;
     const cluster = openCluster(config);
+    const getPath = (path: string): Promise<KubeAnswer> => cluster.get(path, signal);
     const read = async ([kind, objects]: [Wanted['kind'], Wanted[]]): Promise<void> => {
       const { collection } = withFrrIn(objects[0]?.frrNamespace ?? FRR_NAMESPACE, kinds[kind]);
       const isClaim = kind === 'EgressIPClaim';
       if (objects.length > MOST_SINGLE) {
-        for (const one of await cluster.list(collection, signal).catch(() => []))
-          found.set(listedKey(kind, one), one);
+        // `cluster.list` drops the managedFields. An object on a page that fails stays unknown.
+        const { items } = await listAll(getPath, collection, (object) => object);
+        for (const one of items) found.set(listedKey(kind, one), one);
         return;
       }
       const get = async (one: Wanted): Promise<void> => {
         const path = isClaim ? claimPath(one.name) : `${collection}/${one.name}`;
-        const { status, body } = await cluster.get(path, signal);
+        const { status, body } = await getPath(path);
         if (status === 200 && isObject(body)) found.set(keyOf(one), body);
       };
       await Promise.all(objects.map(get));

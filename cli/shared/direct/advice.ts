@@ -1,7 +1,8 @@
 /** The steps that complete an input. */
 import { EGRESSIPS } from '../../../core/kinds.ts';
 
-export const DUMP_ADVICE: string = 'A dump needs: kubectl get nodes,egressips,namespaces -o yaml';
+export const DUMP_ADVICE: string =
+  'A dump needs: kubectl get nodes,egressips,namespaces -o yaml --show-managed-fields';
 
 /** Only the API server's own list names its kind when it is empty. */
 export const EMPTY_LIST_ADVICE: string =

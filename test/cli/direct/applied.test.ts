@@ -1,0 +1,145 @@
+/** From a dump, `plan` knows which fields the next apply removes, or says that it does not. */
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { LAST_APPLIED } from '../../../core/annotations.ts';
+import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftovers.ts';
+import { advertisements } from './fabric.ts';
+import { node, objectOf, said } from './hand-written.ts';
+
+const writer = (manager: string, operation: string, fieldsV1: object) => ({
+  manager,
+  operation,
+  fieldsV1,
+});
+const labels = (...keys: string[]) => ({
+  'f:metadata': {
+    'f:labels': Object.fromEntries(keys.map((key) => [key === '.' ? key : `f:${key}`, {}])),
+  },
+});
+const byHand = writer('kubectl-label', 'Update', labels('team'));
+const release = { 'meta.helm.sh/release-name': 'web' };
+const stored = (metadata: object) => ({ [LAST_APPLIED]: JSON.stringify({ metadata }) });
+
+const namespace = (managedFields?: object[], annotations = {}, more = {}) =>
+  objectOf(
+    'v1',
+    'Namespace',
+    'web',
+    {},
+    { labels: { team: 'web', cost: 'a', ...more }, annotations, managedFields },
+  );
+
+const egressIP = (matchLabels: object, metadata = {}) =>
+  objectOf(
+    'k8s.ovn.org/v1',
+    'EgressIP',
+    'web',
+    {
+      spec: { egressIPs: ['192.0.2.50'], namespaceSelector: { matchLabels } },
+      status: { items: [{ egressIP: '192.0.2.50', node: 'n1' }] },
+    },
+    metadata,
+  );
+
+async function gate(objects: readonly object[], file: object) {
+  const folder = temporaryFolder();
+  try {
+    writeFileSync(join(folder, 'file.json'), JSON.stringify(file));
+    const line = `plan --fail-on problem -f ${folder}`;
+    const { code, out, err } = await said([node(1), ...objects], line);
+    return { code, text: out + err };
+  } finally {
+    removeFolder(folder);
+  }
+}
+
+describe('a namespace whose file omits the selected label', () => {
+  const file = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'web' } };
+  const cases: Record<string, readonly ['goes' | 'stays' | 'is unknown', object]> = {
+    'Flux has applied it': [
+      'goes',
+      namespace([writer('kustomize-controller', 'Apply', labels('team'))]),
+    ],
+    'the helm-controller of Flux has written it': [
+      'goes',
+      namespace([writer('helm-controller', 'Update', labels('.', 'team'))], release),
+    ],
+    'Helm 4 has applied it': [
+      'goes',
+      namespace([writer('helm', 'Apply', labels('team'))], release),
+    ],
+    'Argo CD has stored it in the annotation': [
+      'goes',
+      namespace(
+        [writer('argocd-controller', 'Update', labels('.', 'team'))],
+        stored({ labels: { team: 'web' } }),
+      ),
+    ],
+    'Helm has added it after kubectl': [
+      'goes',
+      namespace([writer('helm', 'Update', labels('team'))], { ...release, ...stored({}) }),
+    ],
+    'it was set by hand beside the labels of Helm': [
+      'stays',
+      namespace([writer('helm', 'Update', labels('.', 'cost')), byHand], release),
+    ],
+    'it was set by hand beside the labels that a controller applies': [
+      'stays',
+      namespace([writer('pod-security', 'Apply', labels('cost')), byHand], stored({})),
+    ],
+    'nothing was ever applied': ['stays', namespace([byHand])],
+    'the dump has no managedFields': ['is unknown', namespace()],
+    'the dump has only an annotation from before Helm': [
+      'is unknown',
+      namespace(undefined, { ...release, ...stored({}) }),
+    ],
+    'Helm 3 has adopted the namespace': [
+      'is unknown',
+      namespace([writer('kubectl-create', 'Update', labels('.', 'team'))], release),
+    ],
+  };
+  for (const [title, [result, live]] of Object.entries(cases))
+    it(`${result} if ${title}`, async () => {
+      const { code, text } = await gate([live, egressIP({ team: 'web' })], file);
+      assert.equal(code, result === 'stays' ? 0 : 2, text);
+      assert.equal(/^web +lose/m.test(text), result === 'goes', text);
+      const doubt = /keeps the label team\. .*--show-managed-fields/;
+      assert.equal(doubt.test(text), result === 'is unknown', text);
+    });
+
+  it('stays if Flux adds it to each file', async () => {
+    const key = 'kustomize.toolkit.fluxcd.io/name';
+    const flux = writer('kustomize-controller', 'Apply', labels(key));
+    const live = namespace([flux], {}, { [key]: 'web' });
+    const { code, text } = await gate([live, egressIP({ [key]: 'web' })], file);
+    assert.equal(code, 0, text);
+  });
+});
+
+describe('a selector that is applied on the server', () => {
+  const flux = (spec: object) => writer('kustomize-controller', 'Apply', { 'f:spec': spec });
+
+  it('is replaced, also after an edit by hand', async () => {
+    const edit = writer('kubectl-edit', 'Update', { 'f:spec': { 'f:namespaceSelector': {} } });
+    const live = egressIP({ team: 'web' }, { managedFields: [flux({ 'f:egressIPs': {} }), edit] });
+    const { code, text } = await gate([namespace(), live], egressIP({}));
+    assert.match(text, /web would select every namespace/);
+    assert.equal(code, 2);
+  });
+
+  it('counts in hand-written BGP, unlike a field that someone else has added', async () => {
+    const nodeSelector = { matchLabels: { rack: 'a' } };
+    const { spec, metadata } = Object(advertisements({ nodeSelector }));
+    const managedFields = [
+      flux(Object.fromEntries(Object.keys(spec).map((key) => [`f:${key}`, {}]))),
+    ];
+    const live = {
+      ...advertisements({ nodeSelector, targetVRF: 'auto' }),
+      metadata: { ...metadata, managedFields },
+    };
+    const cluster = [namespace(), egressIP({ team: 'web' }), live];
+    assert.equal((await gate(cluster, advertisements({ nodeSelector }))).code, 0);
+    assert.equal((await gate(cluster, advertisements({ nodeSelector: {} }))).code, 3);
+  });
+});
