@@ -4,6 +4,7 @@ import { changesHandWritten, handWrittenKinds, loggedHandWritten } from '../../a
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { shellWord } from '../../core/shell.ts';
+import { valuesNameEgressIP } from './chart-values.ts';
 import { type Files, planned } from './file.ts';
 import { keyOf, type ReadLive } from './live.ts';
 
@@ -63,6 +64,7 @@ function renderingOf(other: Other, paths: readonly string[]): string | undefined
     );
     return alters ? render('flux build kustomization NAME --path FOLDER') : undefined;
   }
+  if (valuesNameEgressIP(kind, object)) return render('helm template CHART --values VALUES');
   const { metadata: _, ...content } = object;
   if (!wrapsOurs(Object.values(content))) return undefined;
   if (kind === 'Template') return render(`oc process --local -f ${shellWord(file)}`);

@@ -1,8 +1,9 @@
 /** `plan --fail-on` passes only what it has judged. */
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LAST_APPLIED } from '../../../core/annotations.ts';
+import { chart } from '../../../dev/controlplane/helm.ts';
 import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftovers.ts';
 import { egressIP } from './aws-dump.ts';
 import { advertisements, fabricNode, peering, router, tenant } from './fabric.ts';
@@ -21,6 +22,10 @@ const mail = manifest('k8s.ovn.org/v1', 'EgressIP', {
 });
 const kustomization = (more = {}) =>
   manifest('kustomize.config.k8s.io/v1beta1', 'Kustomization', { resources: ['0.yaml'], ...more });
+
+const application = (helm: object) =>
+  manifest('argoproj.io/v1alpha1', 'Application', { spec: { source: { chart: 'tenant', helm } } });
+const ownValues = readFileSync(join(chart, 'values.yaml'), 'utf8');
 
 /** n1 is the only router. `applied` are the labels that the last manifest gave the namespace. */
 function cluster(applied: object = { cost: 'a' }) {
@@ -52,6 +57,8 @@ describe('plan --fail-on', () => {
   const passing = {
     'a good EgressIP beside existing BGP': [mail],
     'unrelated kinds': [mail, manifest('v1', 'ConfigMap', { data: { kind: 'EgressIP' } })],
+    'an Application with other values': [application({ values: 'egress: {ipBlock: 10.0.0.0/8}' })],
+    'the Application of Sluice, with all its values': [application({ values: ownValues })],
     'unchanged BGP': [advertisements()],
     'a kustomization that only lists the files': [mail, kustomization()],
     'an unchanged manifest of a namespace that was labelled by hand': [
@@ -78,6 +85,24 @@ describe('plan --fail-on', () => {
     it(`does not pass what it leaves out: ${advice.source}`, async () => {
       const { code, text } = await gate(files);
       assert.match(text, advice);
+      assert.equal(code, 3, text);
+    });
+
+  const charts = {
+    text: application({ values: 'name: mail\negressip: 192.0.2.50' }),
+    'nested text': application({ values: 'egress:\n  ips: [192.0.2.50]' }),
+    parameters: application({ parameters: [{ name: 'egress.ip', value: '192.0.2.50' }] }),
+    'an ApplicationSet': manifest('argoproj.io/v1alpha1', 'ApplicationSet', {
+      spec: { template: { spec: { sources: [{ helm: { valuesObject: { egressIPs: [] } } }] } } },
+    }),
+    'a HelmRelease': manifest('helm.toolkit.fluxcd.io/v2', 'HelmRelease', {
+      spec: { values: { tenants: [{ egress: { ip: '192.0.2.50' } }] } },
+    }),
+  };
+  for (const [form, file] of Object.entries(charts))
+    it(`does not pass a chart whose values name an egress IP: ${form}`, async () => {
+      const { code, text } = await gate([file]);
+      assert.match(text, /render it: helm template/);
       assert.equal(code, 3, text);
     });
 
