@@ -77,6 +77,9 @@ describe('the objects of a file', () => {
     ['no object', '# nothing\n---\n', /^no objects in f$/],
     ['an empty list', 'apiVersion: v1\nkind: List\nitems: []', /^no objects in f$/],
     ['a JSON array', `[${a}]`, /^f:1:1: a Kubernetes object must be a mapping/],
+    ['the values of a chart', 'address: 192.0.2.1', /^f:1:1: .* needs a kind\. .*render/],
+    ['a JSON patch', '- { op: remove, path: /spec }', /^f:1:1: .* mapping\. .*render/],
+    ['a template in a name', 'kind: Node\nname: {{ .Release.Name }}-a', /^f:2:\d+: .*render/],
     ['no apiVersion', 'kind: Node', /^f:1:1: the object needs an apiVersion/],
     [
       'another version',
@@ -89,6 +92,14 @@ describe('the objects of a file', () => {
     ['a flag for a text', labelled('{ fast: yes }'), /^f:5:13: .*in quotes, got true/],
     ['an invalid label', labelled('{ a: b c }'), /^f:5:13: .*"b c" must have at most 63 letters/],
     ['an unknown field', selecting('{ a: b }'), /^f:7:25: .*field "spec.egressNodeSelector.a"/],
+    ...['nodeSelector', 'nodeselectors'].map(
+      (key) =>
+        [
+          `the field ${key}`,
+          selecting('{}').replace('egressNodeSelector', key),
+          /did you mean "egressNodeSelector"\?$/,
+        ] as const,
+    ),
     ['a selector without a value', selecting('{ matchLabels: { a: } }'), /^f:7:40: .*write ""/],
     ['an unknown alias', selecting('*pool'), /^f:7:23: this alias has no anchor/],
     ['a template', selecting('{{ .Values.pool }}'), /^f:7:24: .*template/],

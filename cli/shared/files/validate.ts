@@ -125,6 +125,19 @@ function* checkItems(schema: Schema, list: readonly unknown[], outer: Path): Gen
   }
 }
 
+/**
+ * People also leave out the first word of a name. `nodeSelector` is nearest to `podSelector` by its
+ * letters, but means `egressNodeSelector`.
+ */
+function meantField(key: string, known: readonly string[]): string | undefined {
+  const shortened = (name: string): string =>
+    name.replace(/^[a-z]+([A-Z])/, (_, initial: string) => initial.toLowerCase());
+  const byShortName = Map.groupBy(known, shortened);
+  const unambiguous = [...byShortName.keys()].filter((one) => byShortName.get(one)?.length === 1);
+  const near = nearest(key, [...known, ...unambiguous]);
+  return near === undefined || known.includes(near) ? near : byShortName.get(near)?.[0];
+}
+
 function* checkFields(schema: Schema, object: JsonObject, outer: Path): Generator<Problem> {
   const { properties, additionalProperties, propertyNames, required = [] } = schema;
   if (properties === undefined && additionalProperties === undefined) return;
@@ -133,7 +146,7 @@ function* checkFields(schema: Schema, object: JsonObject, outer: Path): Generato
     const own = (property(properties, key) as Schema | undefined) ?? additionalProperties;
     if (own === undefined) {
       const known = Object.keys(properties ?? {});
-      const near = nearest(key, known);
+      const near = meantField(key, known);
       const hint = near === undefined ? `known: ${known.join(', ')}` : `did you mean "${near}"?`;
       yield { path, message: `unknown field "${pathText(path)}"; ${hint}`, isUnknownField: true };
     } else if (propertyNames?.test(key) === false)
