@@ -21,20 +21,25 @@ export function makeChanges(
   { lose, label, unlabel, delete: deleted }: Changes,
   isChecked = false,
 ): void {
-  for (const [name, labels] of byNode('--label', label)) setLabels(draft, name, labels);
-  for (const [name, keys] of byNode('--unlabel', unlabel)) dropLabels(draft, name, keys, isChecked);
+  for (const [name, labels] of byNode(draft, '--label', label)) setLabels(draft, name, labels);
+  for (const [name, keys] of byNode(draft, '--unlabel', unlabel))
+    dropLabels(draft, name, keys, isChecked);
   for (const object of deleted) remove(draft, object);
   for (const target of lose) loseNodes(draft, target);
 }
 
-/** Each label belongs to the last node before it; the first word is a node in any case. */
+/** Each label belongs to the last node before it. */
 function byNode(
+  draft: Draft,
   option: string,
   words: readonly string[],
 ): readonly (readonly [string, string[]])[] {
   const found: (readonly [string, string[]])[] = [];
   for (const word of words) {
-    const { kind, name } = parseObjectName(word, found.length === 0 ? 'node' : '');
+    const { kind, name } = parseObjectName(
+      word,
+      isNextNode(draft, word, found.at(-1)) ? 'node' : '',
+    );
     if (kind === 'node' && /^[^=/]+$/.test(name)) found.push([name, []]);
     else if (found.length > 0) found.at(-1)?.[1].push(word);
     else throw usage(`${option} ${word}: name the node first: ${option} node/NAME ${word}`);
@@ -43,6 +48,21 @@ function byNode(
   if (incomplete !== undefined)
     throw usage(`${option} node/${incomplete[0]}: the label is missing`);
   return found;
+}
+
+/**
+ * The words of a repeated option arrive as one list. The name of a node starts the next group,
+ * unless the node before it still needs a label, or has a label with that key.
+ */
+function isNextNode(
+  draft: Draft,
+  word: string,
+  last: readonly [name: string, labels: readonly string[]] | undefined,
+): boolean {
+  if (last === undefined) return true;
+  const [name, labels] = last;
+  const isKey = Object.hasOwn(draft.knownNode(name)?.labels ?? {}, word);
+  return labels.length > 0 && !isKey && draft.knownNode(word) !== undefined;
 }
 
 /** As `kubectl label --overwrite` does. */

@@ -94,6 +94,18 @@ ADDRESS        EGRESSIP  FROM      TO        BECAUSE
     assert.equal(code, 2);
   });
 
+  it('takes the name of a node without its kind when an option is repeated', async () => {
+    for (const [option, label] of [
+      ['label', 'tier=lab'],
+      ['unlabel', 'tier'],
+    ] as const) {
+      const bare = await run(scene(), { [option]: ['worker-2', label, 'worker-5', label] });
+      const full = await run(scene(), { [option]: ['worker-2', label, 'node/worker-5', label] });
+      assert.deepEqual(bare, full);
+      assert.match(bare.text, /staging +worker-5 +– +no node matches tier=staging/);
+    }
+  });
+
   it('shows the effect of a new and of a removed label', async () => {
     const taken = await run(scene(), { unlabel: ['node/worker-5', 'tier'] });
     assert.match(
