@@ -1,4 +1,5 @@
 /** What an answer without a problem has checked, what it has not, and where to look next. */
+import type { Labels } from '../core/annotations.ts';
 import { count } from '../core/sentences.ts';
 import { REFUSED_PODS } from './problems/refused-pods.ts';
 import { isOnCloud } from './bgp/routed/forwarding.ts';
@@ -17,7 +18,9 @@ export interface Scope {
   /** The operand for `sluice reach`; undefined = no egress IP is involved. */
   readonly reach?: string | undefined;
   readonly isRouted?: boolean;
-  readonly pod?: { readonly namespace: string; readonly name: string } | undefined;
+  readonly pod?:
+    | { readonly namespace: string; readonly name: string; readonly labels: Labels }
+    | undefined;
 }
 
 type Check = readonly [subject: string, isDone: boolean];
@@ -63,6 +66,9 @@ export function nextStepsOf(snapshot: Snapshot, scope: Scope): NextSteps | undef
   }
   if (isRouted) {
     checks.push(...routingChecks(snapshot));
+    // The pod of a virtual machine does not show its binding.
+    if (pod?.labels['kubevirt.io'] === 'virt-launcher')
+      steps.push('check that a virtual machine in a user-defined network has the binding l2bridge');
     steps.push(`read the ${isOnCloud(snapshot) ? "cloud's" : "neighbors'"} route tables`);
   }
   if (pod !== undefined)

@@ -24,9 +24,9 @@ async function routed(): Promise<BgpBench> {
 }
 
 /** The exit code, then the text. */
-async function answer(cluster: BgpBench, target: string): Promise<string> {
+async function answer(cluster: BgpBench, target: string, given = cart): Promise<string> {
   const screen = screenAt(cluster.nowMs);
-  const pod = target.startsWith('pod/') ? cart : undefined;
+  const pod = target.startsWith('pod/') ? given : undefined;
   const settings = { excluded: undefined };
   const ask = { target, pod, settings, address: undefined, output: 'text', all: false } as const;
   return `${await why(logOf(cluster.log), ask, screen)} ${screen.text()}`;
@@ -47,6 +47,16 @@ describe('a network that Sluice routes', () => {
       assert.match(text, /^Next: .*the neighbors' route tables/m);
       assert.doesNotMatch(text, /Forwarding|Problem|Warning/);
     });
+
+  it('names the binding for the pod of a virtual machine, and for no other', async () => {
+    const cluster = await routed();
+    const machine = { ...cart, labels: { 'kubevirt.io': 'virt-launcher' } };
+    const text = await answer(cluster, 'pod/app/cart', machine);
+    const other = await answer(cluster, 'pod/app/cart');
+    assert.match(text, /^Next: .*l2bridge/m);
+    assert.doesNotMatch(other, /l2bridge/);
+    assert.equal(parseInt(text), parseInt(other));
+  });
 
   it('is reached only through nodes with a session', async () => {
     const cluster = await routed();
