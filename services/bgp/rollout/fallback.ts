@@ -6,7 +6,7 @@ import { timeText } from '../../../core/events/claim-status.ts';
 import { editOf, MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
 import { type FrrNeighbor, parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import type { Path } from '../../../core/routing/paths.ts';
-import { coverOf } from './cover.ts';
+import { coverOf, workingPaths } from './cover.ts';
 import type { Draft } from './draft.ts';
 import { owedNeighbors, sharersOfEdit } from './neighbors.ts';
 import { foreignObstacle, obstacleOf, replacesPeers } from './obstacles.ts';
@@ -99,10 +99,19 @@ function fallBack(scene: Scene, { node, objects }: Outdated): void {
 const retriedWait = ({ config }: Scene, node: string): string =>
   `retried/${node}/${editOf(config)}`;
 
+/** Whether another router reports a session with the settings that the node has given up. */
+function isEditAcceptedElsewhere(scene: Scene, node: string): boolean {
+  const sharesEdit = sharersOfEdit(scene, node, scene.objectsLeftBy(node));
+  return workingPaths(scene).some((path) => sharesEdit(path.node));
+}
+
 /** Until then, a neighbor without a session may yet accept the node's present settings. */
 function answersDueMs(scene: Scene, node: string): number {
-  const silent = [...peersIn(scene.originsOf(node))].filter((peer) => !scene.reaches(node, peer));
   const hasSession = scene.pathsOf(node).length > 0;
+  // The neighbors probably expect the new settings by now, so only a late report is awaited.
+  if (!hasSession && isEditAcceptedElsewhere(scene, node))
+    return scene.state.reports.changedMs(node) + MAX_REPORT_DELAY_MS;
+  const silent = [...peersIn(scene.originsOf(node))].filter((peer) => !scene.reaches(node, peer));
   const lost = lostNeighbors(scene, node);
   const awaited = hasSession || lost.length > 0 ? lost : silent;
   return Math.max(0, ...awaited.map((peer) => scene.state.reports.answerDueMs(node, peer)));

@@ -81,7 +81,7 @@ export class ExternalSystems {
   readonly cutLinks = new Set<string>();
   /** Nodes that get no session, even after the world has healed. */
   readonly firewalled = new Set<string>();
-  /** By address, the neighbors that expect exactly one ASN of all nodes. */
+  /** The one ASN that a neighbor expects: by its address for all nodes, or by `node peer`. */
   readonly expectedAsns = new Map<string, number>();
   /** What the webhook refused of what we wrote. */
   readonly denials: string[] = [];
@@ -118,9 +118,10 @@ export class ExternalSystems {
       this.other?.asn ?? (shape.routing === 'aws' ? this.made.server.asn : ROUTER_ASN),
     );
     const agrees = (session: Session): boolean => {
-      const { peer, localAsn } = session;
+      const { node, peer, localAsn } = session;
       if (session.remoteAsn !== remoteAsn || !acceptedAsns.includes(localAsn)) return false;
-      if (localAsn !== (this.expectedAsns.get(peer) ?? localAsn)) return false;
+      const expected = this.expectedAsns.get(`${node} ${peer}`) ?? this.expectedAsns.get(peer);
+      if (localAsn !== (expected ?? localAsn)) return false;
       return session.holdSeconds >= MIN_HOLD_SECONDS;
     };
     const isReachable = ({ node, peer, localAsn, password }: Session): boolean => {
