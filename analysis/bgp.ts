@@ -23,7 +23,7 @@ import { sessionsOf, type SessionState } from '../services/bgp/conditions/sessio
 import { sharedName } from '../services/bgp/state/object.ts';
 import { type Group, groupsOf, missingLabels, namesOf } from '../services/bgp/groups/zones.ts';
 import { cudnOf } from '../services/bgp/networks/network-owners.ts';
-import { type RouterDrain, routerDrainOf } from '../services/bgp/routers/router-drain.ts';
+import { type RouterDrain, routerDrainsOf } from '../services/bgp/routers/router-drain.ts';
 import { ObservedRoutes } from '../services/bgp/networks/routes.ts';
 import type { State } from '../services/bgp/state/state.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -93,10 +93,8 @@ export function configView(snapshot: Snapshot, asked?: BgpConfig): ConfigView | 
   const groups =
     groupsOf(state, config) ??
     (snapshot.knows('components') ? [] : configuredGroups(state, config));
-  const drains = [...state.drained].toSorted().flatMap((node) => {
-    const drain = routerDrainOf(state, node);
-    return drain === undefined ? [] : { node, ...drain };
-  });
+  const drained = routerDrainsOf(state, [...state.drained].toSorted());
+  const drains = [...drained].map(([node, drain]) => ({ node, ...drain }));
   return {
     ...statusOf(snapshot, configTopic(shown), shown),
     ...(cloud !== 'aws' && { cloud: name }),

@@ -13,7 +13,7 @@ import {
 } from '../core/routing/ownership.ts';
 import { covers, type Path, pathsOf, readyNodes } from '../core/routing/paths.ts';
 import type { Target } from '../services/assigner/headroom/targets.ts';
-import { type RouterDrain, routerDrainOf } from '../services/bgp/routers/router-drain.ts';
+import { type RouterDrain, routerDrainsOf } from '../services/bgp/routers/router-drain.ts';
 import {
   type ObservedObject,
   routingKindsWith,
@@ -93,14 +93,11 @@ export function drainedRouters(
   const partners = [
     ...configuredRouters(state).difference(state.drained).difference(state.notReady),
   ];
-  return nodes.flatMap((node) => {
-    const drain = routerDrainOf(state, node);
+  return [...routerDrainsOf(state, nodes)].map(([node, drain]) => {
     const kept = prefixesOf(paths.filter((path) => path.node === node));
     const foreign = new Set(keptRoutes(snapshot, node, true).flatMap((route) => route.prefixes));
     const prefixes = prefixesOf(paths).difference(kept).difference(foreign);
-    return drain === undefined
-      ? []
-      : [{ ...drain, node, prefixes, partners, isFrrReady: ready.has(node) }];
+    return { ...drain, node, prefixes, partners, isFrrReady: ready.has(node) };
   });
 }
 

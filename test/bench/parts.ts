@@ -15,6 +15,7 @@ import { benchNorthbound } from './northbound.ts';
 import { benchOneEgressIP } from './one-egressip.ts';
 import { benchProbes } from './probes.ts';
 import { benchAttack, benchDrift, benchNats, benchStandby } from './reactions.ts';
+import { benchRouters } from './routers.ts';
 import { benchRouting } from './routing.ts';
 import { computing, type Part } from './row.ts';
 import { benchSizing } from './sizing.ts';
@@ -54,6 +55,7 @@ export const parts: Readonly<Record<string, Part>> = {
   'reaction-attack': benchAttack,
   egress: benchEgress,
   routing: benchRouting,
+  routers: computing(benchRouters),
   'beside-assist': () => benchBeside('assist'),
   'beside-pools': () => benchBeside('pools'),
   'webhook-replica': benchWebhook,

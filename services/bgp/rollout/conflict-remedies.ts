@@ -5,10 +5,10 @@ import type { BgpConfig } from '../../../core/events/bgp.ts';
 import { holdSecondsOf, keepaliveSecondsOf } from '../../../core/hold-time.ts';
 import { canonicalJson } from '../../../core/json.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
-import { nodesOf, selectorOf } from '../../../core/routing/node-choice.ts';
+import { matches, nodesOf, selectorOf } from '../../../core/routing/node-choice.ts';
 import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import { DEFAULT_VRF, vrfName } from '../../../core/routing/sessions.ts';
-import { groupsOf } from '../groups/zones.ts';
+import { type Group, groupsOf } from '../groups/zones.ts';
 import { configSpecProblem } from '../state/spec.ts';
 import type { State } from '../state/state.ts';
 import { type ForeignConflict, ForeignObjects, placeOf, type SharedSession } from './foreign.ts';
@@ -34,6 +34,7 @@ export class ConflictRemedies {
   readonly #config: BgpConfig;
   readonly #foreign: ForeignObjects;
   #shared: readonly SharedSession[] | undefined;
+  #otherAsns: ReadonlySet<number> | undefined;
 
   constructor(state: State, config: BgpConfig, foreign = new ForeignObjects(state)) {
     this.#state = state;
@@ -60,10 +61,8 @@ export class ConflictRemedies {
   #isUnanimous({ part, field, name }: ForeignConflict): boolean {
     const groups = groupsOf(this.#state, this.#config) ?? [];
     if (part === 'router') {
-      const nodes = groups.flatMap((group) => nodesOf(this.#state, group));
-      const routers = this.#foreign.onAny(nodes).flatMap(({ spec }) => spec.routers);
-      const asns = routers.filter(({ vrf }) => vrfName(vrf) === DEFAULT_VRF).map(({ asn }) => asn);
-      return new Set(asns).size === 1;
+      this.#otherAsns ??= this.#otherAsnsIn(groups);
+      return this.#otherAsns.size === 1;
     }
     this.#shared ??= this.#foreign.sharedWith(groups);
     const isPerNeighbor = field === 'asn' || field === 'ebgpMultiHop';
@@ -75,6 +74,13 @@ export class ConflictRemedies {
           : neighbor.session[field],
       );
     return new Set(values).size <= 1;
+  }
+
+  /** Returns the local ASNs that other objects give the routers in the default VRF. */
+  #otherAsnsIn(groups: readonly Group[]): ReadonlySet<number> {
+    const nodes = groups.flatMap((group) => nodesOf(this.#state, group));
+    const routers = this.#foreign.onAny(nodes).flatMap(({ spec }) => spec.routers);
+    return new Set(routers.filter(({ vrf }) => vrfName(vrf) === DEFAULT_VRF).map(({ asn }) => asn));
   }
 
   #editFor(conflict: ForeignConflict): Edit | undefined {
@@ -140,6 +146,7 @@ export class ConflictRemedies {
 
   /** Then frr-k8s lets neither of the two change first. */
   #sharesOldValue({ object, node, part, name, field }: ForeignConflict): boolean {
+    const labels = this.#state.nodes.get(node) ?? {};
     const hasPart = (spec: string): boolean => {
       const { neighbors, bfdProfiles } = parseFrrSpec(spec);
       if (part === 'BFD profile') return bfdProfiles.some((one) => one.name === name);
@@ -148,7 +155,7 @@ export class ConflictRemedies {
     const isSame = (one: ForeignConflict): boolean =>
       one.object === object && one.name === name && one.field === field;
     return ownFrrConfigurations(this.#state)
-      .filter(({ spec }) => hasPart(spec) && nodesOf(this.#state, selectorOf(spec)).includes(node))
+      .filter(({ spec }) => hasPart(spec) && matches(selectorOf(spec), node, labels))
       .some(({ spec }) => !this.#foreign.conflicts(node, spec).some(isSame));
   }
 }

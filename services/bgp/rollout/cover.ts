@@ -33,7 +33,23 @@ function familiesBeside(scene: Scene, node: string): ReadonlySet<number> {
   return familiesOf(shared);
 }
 
-export function coverOf(scene: Scene, node: string): Cover {
+/** The paths that may give cover. They hold until a step changes a draft. */
+interface Candidates {
+  readonly all: readonly Path[];
+  /** Their routers are not in a turn. */
+  readonly atRest: readonly Path[];
+}
+
+export function coverCandidates(scene: Scene): Candidates {
+  const all = stayingPaths(workingPaths(scene));
+  return { all, atRest: all.filter(({ node }) => scene.turnOf(node) === undefined) };
+}
+
+export function coverOf(
+  scene: Scene,
+  node: string,
+  candidates: Candidates = coverCandidates(scene),
+): Cover {
   const shared = familiesBeside(scene, node);
   const own = scene.pathsOf(node);
   const needed = own.filter(({ family, prefixes }) => prefixes.size > 0 || shared.has(family));
@@ -45,12 +61,13 @@ export function coverOf(scene: Scene, node: string): Cover {
     covers(paths, needed) &&
     neighbors.every((peer) => coversAt(peer, paths, own)) &&
     awaited.every((one) => !shared.has(one) || paths.some(({ family }) => family === one));
-  const others = stayingPaths(workingPaths(scene)).filter((path) => path.node !== node);
+  const isOther = (path: Path): boolean => path.node !== node;
   // Two stopped routers that each have a neighbor left must not wait for each other in an undo.
   const mayBeInTurn = scene.turnOf(node) !== undefined && scene.config.aws === undefined;
-  const atRest = others.filter((path) => mayBeInTurn || scene.turnOf(path.node) === undefined);
-  if (suffices(atRest.filter((path) => isConfirmed(scene, path)))) return 'confirmed';
-  if (suffices(others)) return 'reported';
+  const usable = mayBeInTurn ? candidates.all : candidates.atRest;
+  if (suffices(usable.filter((path) => isOther(path) && isConfirmed(scene, path))))
+    return 'confirmed';
+  if (suffices(candidates.all.filter(isOther))) return 'reported';
   const routers = scene.drafts.flatMap(({ nodes }) => [...nodes]);
   const isExpected = (other: string): boolean =>
     scene.isRecent(other) || neighbors.some((peer) => scene.awaitsAnswer(other, peer));

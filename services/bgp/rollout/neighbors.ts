@@ -5,8 +5,14 @@ import { hadNeighbor } from '../../../core/routing/turn-labels.ts';
 import type { Draft } from './draft.ts';
 import { peersIn, type Scene } from './scene.ts';
 
-const readyPartners = (scene: Scene, node: string, peer: string): readonly string[] =>
-  scene.partnersOf(node, scene.objectsWith(peer)).filter((other) => scene.ready.has(other));
+/** Whether another Ready router has this neighbor, and passes the test. */
+const hasReadyPartner = (
+  scene: Scene,
+  node: string,
+  peer: string,
+  test: (other: string) => boolean = () => true,
+): boolean =>
+  scene.hasPartner(node, scene.objectsWith(peer), (other) => scene.ready.has(other) && test(other));
 
 /** Whether the router has a session with the peer, or frr-k8s may yet report one. */
 const mayReach = (scene: Scene, node: string, peer: string): boolean =>
@@ -26,7 +32,7 @@ export function sharedNeighbors(scene: Scene, node: string): readonly string[] {
   };
   return [...peersIn(scene.objectsOf(node))]
     .filter((peer) => mayReach(scene, node, peer))
-    .filter((peer) => readyPartners(scene, node, peer).some((other) => works(other, peer)));
+    .filter((peer) => hasReadyPartner(scene, node, peer, (other) => works(other, peer)));
 }
 
 /** Of the peers that stay beside a removed one, returns those that may be meant to replace it. */
@@ -44,8 +50,7 @@ export function owedNeighbors(
   const peers = peersIn(objects);
   const had = [...peers].filter((peer) => hadNeighbor(turn, peer));
   // Where the label has no list, the other routers show which neighbors work.
-  if (turn.neighbors === undefined)
-    return had.filter((peer) => readyPartners(scene, node, peer).length > 0);
+  if (turn.neighbors === undefined) return had.filter((peer) => hasReadyPartner(scene, node, peer));
   const former = peersIn(scene.originsOf(node));
   const hasLostOne = [...former.difference(peers)].some((peer) => hadNeighbor(turn, peer));
   return hasLostOne ? [...had, ...peers.difference(former)] : had;
@@ -79,8 +84,9 @@ export function sharersOfEdit(
 
 /** Whether other routers have this neighbor too, and none of them reaches it. */
 export function isDownForAll(scene: Scene, node: string, peer: string): boolean {
-  const others = readyPartners(scene, node, peer).filter((one) => scene.turnOf(one) === undefined);
-  if (others.some((other) => mayReach(scene, other, peer))) return false;
+  const hasOtherAtRest = (test: (other: string) => boolean): boolean =>
+    hasReadyPartner(scene, node, peer, (other) => scene.turnOf(other) === undefined && test(other));
+  if (hasOtherAtRest((other) => mayReach(scene, other, peer))) return false;
   const sharesEdit = sharersOfEdit(scene, node, scene.objectsOf(node));
-  return others.some((other) => !sharesEdit(other));
+  return hasOtherAtRest((other) => !sharesEdit(other));
 }

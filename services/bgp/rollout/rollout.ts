@@ -1,7 +1,7 @@
 /** One cycle of a rollout. ADR 28 describes the mechanism; bgp and `sluice plan` both call this. */
 import { successorOf } from '../groups/running.ts';
 import { type Group, namesOf } from '../groups/zones.ts';
-import { type Cover, coverOf } from './cover.ts';
+import { type Cover, coverCandidates, coverOf } from './cover.ts';
 import type { Draft } from './draft.ts';
 import { reviewFallbacks } from './fallback.ts';
 import type { ForeignConflict } from './foreign.ts';
@@ -40,7 +40,8 @@ export function advanceRollout(scene: Scene, groups: readonly Group[]): Rollout 
   joinDestinations(scene, targets);
   for (const target of targets) keepOldSettings(scene, target);
   const routers = outdatedRouters(scene, targets);
-  const outdated = new Map(routers.map(({ node }) => [node, coverOf(scene, node)]));
+  const candidates = coverCandidates(scene);
+  const outdated = new Map(routers.map(({ node }) => [node, coverOf(scene, node, candidates)]));
   const progress = endTurns(scene, targets, routers.length > 0);
   if (routers.length > 0) {
     const turns = new Turns(scene, targets, progress);

@@ -114,11 +114,18 @@ export class Scene {
 
   /** Returns the other nodes that have one of these objects, or have left it in their turn. */
   partnersOf(node: string, objects: readonly Draft[] = this.drafts): readonly string[] {
-    const absent = this.nodesInTurn.filter((other) =>
-      objects.some(({ turns }) => turns.has(this.hostOf(other))),
-    );
-    const routers = new Set([...objects.flatMap(({ nodes }) => [...nodes]), ...absent]);
-    return [...routers].filter((other) => other !== node);
+    return [...new Set(this.#routersIn(objects))].filter((other) => other !== node);
+  }
+
+  /** Whether one of `partnersOf` passes the test. It stops at the first, also among hundreds. */
+  hasPartner(node: string, objects: readonly Draft[], test: (other: string) => boolean): boolean {
+    return this.#routersIn(objects).some((other) => other !== node && test(other));
+  }
+
+  *#routersIn(objects: readonly Draft[]): Generator<string> {
+    for (const { nodes } of objects) yield* nodes;
+    for (const node of this.nodesInTurn)
+      if (objects.some(({ turns }) => turns.has(this.hostOf(node)))) yield node;
   }
 
   objectsWith(peer: string): readonly Draft[] {

@@ -1,5 +1,6 @@
 /** Which drained routers leave the path of the Layer2 networks, and how far that has come. */
 import { familyOf } from '../../../core/address.ts';
+import type { Copy } from '../../../core/copies.ts';
 import { hasOwnTables } from '../../../core/rollout.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { shapeOf } from '../../../core/routing/networks.ts';
@@ -69,10 +70,9 @@ function judgeDrains(
   const hasLeft = (node: string): boolean =>
     reported.get(node)?.some((path) => isExcluded(state, path)) === true;
   const planned = plannedSessions(state);
+  const peers = peersOf(planned);
   // A neighbor keeps a route unless it is down for all routers, or all its routers are drained.
-  const served = hasOwnTables(state.config)
-    ? peersOf(paths).intersection(peersOf(planned))
-    : new Set<string>();
+  const served = hasOwnTables(state.config) ? peersOf(paths).intersection(peers) : new Set();
   const verdicts = new Map<string, Verdict>();
   // Those that have left go first, so that the router which stays is one that has routes.
   const drained = [...state.drained].toSorted();
@@ -88,7 +88,10 @@ function judgeDrains(
       served.has(peer) && own.some((path) => path.peer === peer) && !coversAt(peer, staying, own);
     const isNeededIn = (family: number): boolean =>
       staying.length === 0 || uncovered.some((path) => path.family === family);
-    const awaited = planned.filter(({ peer }) => isNeededAt(peer) || isNeededIn(familyOf(peer)));
+    const needing = new Set(
+      peers.values().filter((peer) => isNeededAt(peer) || isNeededIn(familyOf(peer))),
+    );
+    const awaited = planned.filter(({ peer }) => needing.has(peer));
     const isSpare = staying.length > 0 && uncovered.length === 0 && awaited.length === 0;
     verdicts.set(node, { isSpare, awaited });
   }
@@ -123,20 +126,39 @@ export interface RouterDrain {
   readonly awaited: readonly PlannedSession[];
 }
 
-/** Undefined = the node is no router. */
-export function routerDrainOf(state: State, node: string): RouterDrain | undefined {
+/** Returns those of the nodes that are routers. One judgment of the drains serves them all. */
+export function routerDrainsOf(
+  state: State,
+  nodes: readonly string[],
+): ReadonlyMap<string, RouterDrain> {
+  const hasDrains = nodes.some((node) => state.drained.has(node));
+  const verdicts = hasDrains ? judgeDrains(state, () => true) : undefined;
+  const drains = new Map<string, RouterDrain>();
+  const copiesByNode = Map.groupBy(ownCopies(state), ({ node }) => node);
+  for (const node of nodes) {
+    const drain = routerDrainOf(state, node, copiesByNode.get(node) ?? [], verdicts?.get(node));
+    if (drain !== undefined) drains.set(node, drain);
+  }
+  return drains;
+}
+
+/** Undefined = the node is no router. Only a drained node has a verdict. */
+function routerDrainOf(
+  state: State,
+  node: string,
+  copies: readonly Copy[],
+  verdict: Verdict | undefined,
+): RouterDrain | undefined {
   const labels = state.nodes.get(node);
   const sources = ownFrrConfigurations(state).filter(
     ({ spec }) => labels !== undefined && matches(selectorOf(spec), node, labels),
   );
   if (sources.length === 0) return undefined;
-  const copies = ownCopies(state).filter((copy) => copy.node === node);
   const kept = copies.map(({ advertisements }) => layer3NetworksOf(state, advertisements));
   const layer3Networks = [...new Set(kept.flat())].toSorted();
-  if (!state.drained.has(node)) return { state: 'Routing', layer3Networks, awaited: [] };
-  const verdict = judgeDrains(state, () => true).get(node);
-  const awaited = verdict?.awaited.filter((one) => !state.notReady.has(one.node)) ?? [];
-  if (!verdict?.isSpare) return { state: 'LastRouter', layer3Networks, awaited };
+  if (verdict === undefined) return { state: 'Routing', layer3Networks, awaited: [] };
+  const awaited = verdict.awaited.filter((one) => !state.notReady.has(one.node));
+  if (!verdict.isSpare) return { state: 'LastRouter', layer3Networks, awaited };
   const isLeftOut = sources.every(({ name }) =>
     excludedHosts(state, name).has(hostOf(state, node)),
   );

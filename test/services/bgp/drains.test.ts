@@ -1,6 +1,6 @@
 /** A drain takes a router out of the path, and ends none of its sessions. */
 import assert from 'node:assert/strict';
-import { routerDrainOf } from '../../../services/bgp/routers/router-drain.ts';
+import { routerDrainsOf } from '../../../services/bgp/routers/router-drain.ts';
 import { putNetwork, reference } from './networks.ts';
 import type { BgpBench } from './bench.ts';
 import { routesIn } from './ovnk.ts';
@@ -21,8 +21,10 @@ const drain = (cluster: BgpBench, letter: string) =>
 const undrain = (cluster: BgpBench, letter: string) =>
   changeNode(cluster, `worker-${letter}`, { drainReason: '' });
 
-const stateOf = (cluster: BgpBench, letter: string) =>
-  routerDrainOf(cluster.state, `worker-${letter}`)?.state;
+const drainOf = (cluster: BgpBench, node: string) =>
+  routerDrainsOf(cluster.state, [node]).get(node);
+
+const stateOf = (cluster: BgpBench, letter: string) => drainOf(cluster, `worker-${letter}`)?.state;
 
 describe('a drained router', () => {
   it('leaves the path and comes back, with the same sessions', async () => {
@@ -74,7 +76,7 @@ describe('a drained router', () => {
     await cluster.pass(MINUTE);
     await drain(cluster, 'a').rest();
     assert.match(routesIn(cluster)['worker-a']?.join() ?? '', /^10\.150\.[\d./]+$/);
-    assert.deepEqual(routerDrainOf(cluster.state, 'worker-a'), {
+    assert.deepEqual(drainOf(cluster, 'worker-a'), {
       state: 'Withdrawn',
       layer3Networks: ['tenant'],
       awaited: [],

@@ -6,7 +6,12 @@ import {
   type FrrConfiguration,
   type FrrSpec,
 } from '../../../dev/emulators/frrk8s/objects.ts';
-import { judge, type Session, sessionsOf } from '../../../dev/emulators/frrk8s/rules.ts';
+import {
+  judge,
+  selectorOf,
+  type Session,
+  sessionsOf,
+} from '../../../dev/emulators/frrk8s/rules.ts';
 import {
   ADVERTISED_BY,
   type Condition,
@@ -177,7 +182,10 @@ const passwords = new Map(Object.entries({ 'bgp-1': 'first', theirs: 'second' })
 /** The sessions of all nodes. */
 export function allSessions(simulation: BgpBench): readonly Session[] {
   const configs = configsIn(simulation);
-  return nodesIn(simulation).flatMap(
-    ({ metadata }) => sessionsOf(metadata.name, metadata.labels ?? {}, configs, passwords) ?? [],
-  );
+  // With hundreds of nodes, it matters that each selector is compiled once.
+  const selectors = configs.map(({ spec }) => selectorOf(spec?.nodeSelector));
+  return nodesIn(simulation).flatMap(({ metadata: { name, labels = {} } }) => {
+    const own = configs.filter((_, index) => selectors[index]?.matches(labels));
+    return sessionsOf(name, labels, own, passwords) ?? [];
+  });
 }
