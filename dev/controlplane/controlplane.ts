@@ -70,6 +70,8 @@ export interface ControlPlane {
   readonly etcd: Child;
   readonly etcdUrl: string;
   readonly apiserver: Child;
+  /** Starts a further API server on the same etcd, with these flags added. */
+  readonly addApiserver: (flags: readonly string[]) => Promise<Server>;
   /** Restarts the API server with MutatingAdmissionPolicy, like an upgrade of the cluster. */
   readonly serveMutatingPolicy: () => Promise<void>;
   readonly nats: Child;
@@ -172,6 +174,7 @@ async function startKubernetes(
     etcd: store.child,
     etcdUrl: store.url,
     apiserver: kube.child,
+    addApiserver: async (flags) => start(await kube.another(flags)),
     serveMutatingPolicy: kube.serveMutatingPolicy,
   };
 }

@@ -35,6 +35,8 @@ export interface KubeServer extends Server {
   readonly api: Api;
   readonly refusals: Refusals;
   readonly serveMutatingPolicy: () => Promise<void>;
+  /** Another server on the same etcd, with the same certificate and users. It is not started. */
+  readonly another: (flags: readonly string[]) => Promise<Server>;
 }
 
 /** etcd without fsync: its data need not survive a power cut. */
@@ -89,9 +91,9 @@ export async function kubeApiserver(
   const refusals = new Refusals(auditLogIn(folder));
   const ready = async (): Promise<boolean> => {
     const askedAtMs = Date.now();
-    const answer = await api.call('GET', '/readyz').catch(() => undefined);
-    refusals.noteReadiness(answer?.status === 200, askedAtMs);
-    return answer?.status === 200;
+    const hasStarted = await isReady(api);
+    refusals.noteReadiness(hasStarted, askedAtMs);
+    return hasStarted;
   };
   // The API server would send its calls of a webhook to the machine's proxy.
   const env = { NO_PROXY: '*', ...RARE_GC };
@@ -100,7 +102,26 @@ export async function kubeApiserver(
     args.splice(lasting.length, Infinity, ...featureArgs(version));
     return child.restart();
   };
-  return { url, ca, api, refusals, child, serveMutatingPolicy };
+  const another = async (flags: readonly string[]): Promise<Server> => {
+    const otherPort = await freePort();
+    const otherUrl = `https://127.0.0.1:${otherPort}`;
+    const otherApi = openApi({ server: otherUrl, token, ca });
+    const spec = {
+      name: `kube-apiserver-${otherPort}`,
+      command,
+      // Of two equal flags, the last one counts.
+      args: [...args, `--secure-port=${otherPort}`, ...flags],
+      env,
+      ready: () => isReady(otherApi),
+    };
+    return { url: otherUrl, child: server(spec, folder) };
+  };
+  return { url, ca, api, refusals, child, serveMutatingPolicy, another };
+}
+
+async function isReady(api: Api): Promise<boolean> {
+  const answer = await api.call('GET', '/readyz').catch(() => undefined);
+  return answer?.status === 200;
 }
 
 /** From 1.36, MutatingAdmissionPolicy is on by default. */

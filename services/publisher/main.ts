@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { isSea } from 'node:sea';
 import { randomUUID } from 'node:crypto';
 import { openClock } from '../../adapters/clock.ts';
+import { isApiReady } from '../../adapters/kubernetes/readiness.ts';
 import { CheckpointWriter, configMapPath } from './adapters/checkpoint.ts';
 import { clusterOf } from '../../runtime/cluster.ts';
 import { silenceOf, watchDependency } from '../../runtime/dependency-health.ts';
@@ -24,8 +25,7 @@ const counter: string = join(
 );
 
 await serve('publisher', async ({ config, logger, signal, mayWrite, trace }) => {
-  const answers = async (within: AbortSignal): Promise<boolean> =>
-    (await healthCluster.get('/readyz', within)).status === 200;
+  const answers = (within: AbortSignal): Promise<boolean> => isApiReady(healthCluster, within);
   const kubernetesHealth = watchDependency('the Kubernetes API', answers, logger, signal);
   const cluster = allowingForStarts(
     await clusterOf(config, (sentence) => kubernetesHealth.trouble(sentence), mayWrite),

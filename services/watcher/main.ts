@@ -1,5 +1,6 @@
 /** Runs the watcher: it reads the cluster and probes nodes. */
 import { openClock } from '../../adapters/clock.ts';
+import { isApiReady } from '../../adapters/kubernetes/readiness.ts';
 import { openProber } from '../../adapters/probes/prober.ts';
 import { clusterOf } from '../../runtime/cluster.ts';
 import { probeSettings, tuningOf } from '../../runtime/config/probe-file.ts';
@@ -13,8 +14,7 @@ import { theNodes, thePodNetwork } from './probes/dependency.ts';
 import { watcher } from './service.ts';
 
 await serve('watcher', async ({ config, logger, signal }) => {
-  const answers = async (within: AbortSignal): Promise<boolean> =>
-    (await cluster.get('/readyz', within)).status === 200;
+  const answers = (within: AbortSignal): Promise<boolean> => isApiReady(cluster, within);
   const kubernetesHealth = watchDependency('the Kubernetes API', answers, logger, signal);
   const cluster = await clusterOf(config, kubernetesHealth.trouble);
   const { probeCaFile: caFile, probeServerName: serverName } = config;

@@ -3,6 +3,7 @@ import { within } from '../../adapters/deadline.ts';
 import type { Api, Call, Stream } from '../../adapters/kubernetes/api.ts';
 import { statusSubresource } from '../../adapters/kubernetes/cluster.ts';
 import { timingOf } from '../../adapters/kubernetes/options.ts';
+import { READINESS_PATH } from '../../adapters/kubernetes/readiness.ts';
 import { reflect } from '../../adapters/kubernetes/reflector.ts';
 import { property, textOf } from '../../core/json.ts';
 import { INFRASTRUCTURES } from '../../core/kinds.ts';
@@ -191,6 +192,8 @@ class ApiPort implements Api {
     const { stale, scheduler } = this.#process;
     const inPast = stale !== undefined && stale.untilMs > scheduler.nowMs;
     const version = this.#happens('list of the past') ? past() : inPast ? stale.version : undefined;
+    if (call.path === READINESS_PATH)
+      return { status: 200, body: 'ok', message: '', retryAfterMs: 0 };
     // The Infrastructure is as old as its cluster: no list is from before it.
     const isTimeless = call.path.startsWith(INFRASTRUCTURES);
     const list = listAnswer(server, call.path, isTimeless ? undefined : version);

@@ -1,11 +1,11 @@
 /**
  * The services as they ship, a row each: how one is joined to its adapters, as its main.ts does it.
  */
+import { isApiReady } from '../../adapters/kubernetes/readiness.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
 import { must } from '../../core/assert.ts';
 import type { CloudProvider } from '../../core/cloud-port.ts';
 import type { ServiceName } from '../../core/events/event.ts';
-import { NODES } from '../../core/kinds.ts';
 import type { Clock, Cluster, Prober } from '../../core/ports.ts';
 import type { Dependency, Service } from '../../core/service.ts';
 import { wayOf } from '../../core/ways.ts';
@@ -100,12 +100,8 @@ const routingRows: readonly Row[] = [
   })),
 ];
 
-/** The simulated server has no `/readyz`; any other read shows as much. */
 function theApi(cluster: Cluster, signal: AbortSignal): readonly Dependency<unknown>[] {
-  const read = { method: 'GET', path: `${NODES}/n1`, contentType: '', body: undefined } as const;
-  const answers = async (within: AbortSignal): Promise<boolean> =>
-    [200, 404].includes((await cluster.request(read, within)).status);
-  return apiDependency(silenceOf(answers, signal));
+  return apiDependency(silenceOf((within) => isApiReady(cluster, within), signal));
 }
 
 export const rowsOf = ({ routing }: Shape): readonly Row[] =>

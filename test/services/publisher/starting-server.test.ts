@@ -25,6 +25,6 @@ describe('the answer of an API server', () => {
       });
       const given = await cluster.request(getRequest('/a'), new AbortController().signal);
       assert.equal(given.status, status);
-      assert.deepEqual(paths, ['/a', '/readyz', '/a'].slice(0, answers.length));
+      assert.deepEqual(paths, ['/a', '/readyz?exclude=shutdown', '/a'].slice(0, answers.length));
     });
 });
