@@ -42,6 +42,34 @@ describe('the guide', () => {
     });
 });
 
+describe('the permission to turn off the source/destination check', () => {
+  const ACTION = 'ec2:ModifyNetworkInterfaceAttribute';
+  const expected = ['instance/*', 'network-interface/*'];
+  const typesOf = (arns: string[]) => arns.map((arn) => arn.split(':').at(-1)).toSorted();
+
+  it('covers interfaces and their instances in the guide', () => {
+    const text = readFileSync(join(repository, 'docs/guide/aws.md'), 'utf8');
+    const policies = [...text.matchAll(/```json\n([^`]*)```/g)].map(([, json = '']) =>
+      JSON.parse(json),
+    );
+    const statements = policies.flatMap(({ Statement }) => Statement);
+    const allowing = statements.filter(({ Action }) => Action.includes(ACTION));
+    assert.deepEqual(typesOf(allowing.flatMap(({ Resource }) => Resource)), expected);
+  });
+
+  it('covers them in the CredentialsRequest', async () => {
+    const rendered = await (await helm3()).objects({ 'awsSync.credentialsRequest': 'aws' });
+    const { providerSpec } = rendered.one('CredentialsRequest', 'sluice-sluice').spec;
+    const allowing = providerSpec.statementEntries.filter(({ action }: { action: string[] }) =>
+      action.includes(ACTION),
+    );
+    assert.deepEqual(
+      typesOf(allowing.map(({ resource }: { resource: string }) => resource)),
+      expected,
+    );
+  });
+});
+
 describe('a CredentialsRequest', () => {
   for (const cloud of ['aws', 'azure', 'gcp']) {
     const values = { 'awsSync.credentialsRequest': cloud };

@@ -52,6 +52,10 @@ spec:
       - effect: Allow
         resource: "arn:*:ec2:*:*:network-interface/*"
         action: [ec2:ModifyNetworkInterfaceAttribute]
+      # AWS also counts the instance of an attached interface among the resources of this action.
+      - effect: Allow
+        resource: "arn:*:ec2:*:*:instance/*"
+        action: [ec2:ModifyNetworkInterfaceAttribute]
     {{- else if eq $sync.credentialsRequest "azure" }}
     kind: AzureProviderSpec
     # The operator ignores this list. It is for tools that make an identity from a request.
