@@ -45,7 +45,7 @@ describe('the guide', () => {
 describe('the permission to turn off the source/destination check', () => {
   const ACTION = 'ec2:ModifyNetworkInterfaceAttribute';
   const expected = ['instance/*', 'network-interface/*'];
-  const typesOf = (arns: string[]) => arns.map((arn) => arn.split(':').at(-1)).toSorted();
+  const typesOf = (arns: string[]) => arns.map((arn) => arn.replace(/.*:/, '')).toSorted();
 
   it('covers interfaces and their instances in the guide', () => {
     const text = readFileSync(join(repository, 'docs/guide/aws.md'), 'utf8');
