@@ -35,6 +35,7 @@ const releases = [
   '7f9ff4d',
   '22a8335',
   '179860f',
+  '8f238fc',
 ] as const;
 
 const admission = '/apis/admissionregistration.k8s.io/v1';
@@ -212,6 +213,7 @@ describe('an upgrade of the chart', function () {
     ['7f9ff4d', 1],
     ['22a8335', 1],
     ['179860f', 1],
+    ['8f238fc', 1],
   ] as const)
     it(`from ${commit} keeps the streams, and sre can tail (${replicas} NATS)`, async () => {
       const values = asArgs({ 'nats.replicas': replicas });

@@ -19,6 +19,7 @@ const upgrades = [
   ['7f9ff4d', '--reset-then-reuse-values'],
   ['22a8335', '--reset-then-reuse-values'],
   ['179860f', '--reset-then-reuse-values'],
+  ['8f238fc', '--reset-then-reuse-values'],
 ] as const;
 
 const eventsOf = async (cluster: Cluster): Promise<string[]> =>

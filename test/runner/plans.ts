@@ -60,6 +60,7 @@ const waiting: readonly string[] = [
   'real/bgp/last-path.test.ts',
   'real/rollouts/**',
   'servers/cli/tail-follow.test.ts',
+  'servers/cluster/api-rollout.test.ts',
   'servers/clouds/{clouds,moves}.test.ts',
 ];
 
@@ -95,7 +96,7 @@ const longSearches: readonly string[] = [
 /** Each further feature on real servers. */
 const features: readonly string[] = [
   'servers/cluster/{beside-assist,beside-pools,bgp-ready,cloud,direct,drain,first-write}.test.ts',
-  'servers/cluster/{claims,claims-restore,nats,probes,replicas,shadow}.test.ts',
+  'servers/cluster/{api-rollout,claims,claims-restore,nats,probes,replicas,shadow}.test.ts',
   'servers/advice/**',
   'servers/clouds/moves.test.ts',
   'servers/cli/{pools-webhook,sluice,support-bundle-process,tail-follow}.test.ts',
@@ -131,7 +132,7 @@ const more: Plan = {
   hasChecks: false,
   patterns: [
     'simulator/{mutants,fuzz,twins}/**',
-    'simulator/{sample,neighbors,other-routers}.test.ts',
+    'simulator/{sample,neighbors,other-routers,late-asn}.test.ts',
     ...longSearches,
     ...endToEnd,
     '{chart,servers/dev,attack,contract}/**',

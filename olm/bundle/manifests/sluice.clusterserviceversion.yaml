@@ -2,7 +2,7 @@
 apiVersion: operators.coreos.com/v1alpha1
 kind: ClusterServiceVersion
 metadata:
-  name: sluice.v0.9.0
+  name: sluice.v0.10.0
   labels:
     operatorframework.io/os.linux: supported
   annotations:
@@ -108,8 +108,8 @@ metadata:
       ]
     capabilities: Seamless Upgrades
     categories: Networking
-    containerImage: sluice:0.9.0
-    olm.skipRange: <0.9.0
+    containerImage: sluice:0.10.0
+    olm.skipRange: <0.10.0
     operatorframework.io/suggested-namespace: sluice
 spec:
   displayName: Sluice
@@ -128,8 +128,8 @@ spec:
 
     In `spec.config.env` of the Subscription, set `NATS_URL` to the address of NATS, and on
     OpenShift set `SLUICE_TAKE_OVER` to `assist`. The Helm chart of Sluice includes NATS.
-  version: 0.9.0
-  replaces: sluice.v0.8.0
+  version: 0.10.0
+  replaces: sluice.v0.9.0
   maturity: alpha
   minKubeVersion: 1.31.0
   keywords:
@@ -178,7 +178,7 @@ spec:
       kind: EgressIP
   relatedImages:
     - name: sluice
-      image: sluice:0.9.0
+      image: sluice:0.10.0
   install:
     strategy: deployment
     spec:
@@ -209,7 +209,7 @@ spec:
                   app.kubernetes.io/managed-by: olm
                   app.kubernetes.io/name: sluice
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.9.0
+                  app.kubernetes.io/version: 0.10.0
                 annotations:
                   kubectl.kubernetes.io/default-container: assigner
                   sluice.dev/config: 04965c8bad0568c5
@@ -270,7 +270,7 @@ spec:
                       value: "4"
                 containers:
                   - name: assigner
-                    image: sluice:0.9.0
+                    image: sluice:0.10.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -375,7 +375,7 @@ spec:
                   app.kubernetes.io/managed-by: olm
                   app.kubernetes.io/name: sluice
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.9.0
+                  app.kubernetes.io/version: 0.10.0
                 annotations:
                   kubectl.kubernetes.io/default-container: aws-sync
                   sluice.dev/config: 04965c8bad0568c5
@@ -436,7 +436,7 @@ spec:
                       value: "4"
                 containers:
                   - name: aws-sync
-                    image: sluice:0.9.0
+                    image: sluice:0.10.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -540,7 +540,7 @@ spec:
                   app.kubernetes.io/managed-by: olm
                   app.kubernetes.io/name: sluice
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.9.0
+                  app.kubernetes.io/version: 0.10.0
                 annotations:
                   kubectl.kubernetes.io/default-container: bgp
                   sluice.dev/config: 04965c8bad0568c5
@@ -601,7 +601,7 @@ spec:
                       value: "4"
                 containers:
                   - name: bgp
-                    image: sluice:0.9.0
+                    image: sluice:0.10.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -705,7 +705,7 @@ spec:
                   app.kubernetes.io/managed-by: olm
                   app.kubernetes.io/name: sluice
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.9.0
+                  app.kubernetes.io/version: 0.10.0
                 annotations:
                   kubectl.kubernetes.io/default-container: publisher
                   sluice.dev/config: 04965c8bad0568c5
@@ -766,7 +766,7 @@ spec:
                       value: "4"
                 containers:
                   - name: publisher
-                    image: sluice:0.9.0
+                    image: sluice:0.10.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
@@ -879,7 +879,7 @@ spec:
                   app.kubernetes.io/managed-by: olm
                   app.kubernetes.io/name: sluice
                   app.kubernetes.io/part-of: sluice
-                  app.kubernetes.io/version: 0.9.0
+                  app.kubernetes.io/version: 0.10.0
                 annotations:
                   kubectl.kubernetes.io/default-container: watcher
                   sluice.dev/config: 04965c8bad0568c5
@@ -940,7 +940,7 @@ spec:
                       value: "4"
                 containers:
                   - name: watcher
-                    image: sluice:0.9.0
+                    image: sluice:0.10.0
                     imagePullPolicy: IfNotPresent
                     command:
                       - node
