@@ -1,7 +1,7 @@
 /** Guesses from the values in an object of Argo CD or Flux whether its chart makes an EgressIP. */
 import { isObject, type JsonObject, listOf, property } from '../../core/json.ts';
 
-/** This also finds `egress_ips`, the parameter `egress.ip`, and `ips:` on the line below `egress:`. */
+/** This also finds `egress_ips`, the parameter `egress.ip`, and `ips:` below `egress:`. */
 const EGRESS_IP: RegExp = /egress[-_.:{"'\s]*ips?(?![a-z])|egressip/i;
 
 export function valuesNameEgressIP(kind: string, object: JsonObject): boolean {
