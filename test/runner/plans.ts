@@ -96,6 +96,7 @@ const longSearches: readonly string[] = [
 /** Each further feature on real servers. */
 const features: readonly string[] = [
   'servers/cluster/{beside-assist,beside-pools,bgp-ready,cloud,direct,drain,first-write}.test.ts',
+  'servers/cluster/plan-appliers.test.ts',
   'servers/cluster/{api-rollout,claims,claims-restore,nats,probes,replicas,shadow}.test.ts',
   'servers/advice/**',
   'servers/clouds/moves.test.ts',
