@@ -1,7 +1,7 @@
 /** How much trouble there was at each time, and which events mattered. */
-import type { Decision } from '../core/events/decision.ts';
 import type { StoredEvent } from '../core/events/event.ts';
 import { failuresIn } from '../core/node-conditions.ts';
+import { Departures, isSessionDown, isUnassigned } from './incidents/harm.ts';
 
 /** How many there are at a time. */
 export interface Trouble {
@@ -30,8 +30,7 @@ export class Timeline {
   /** By object, how much it contributes. */
   readonly #parts = new Map<string, number>();
   readonly #complaints = new Map<string, ReadonlySet<string>>();
-  /** The node of each address of each EgressIP. */
-  readonly #nodes = new Map<string, ReadonlyMap<string, string>>();
+  readonly #departures = new Departures();
   #now: Trouble = { unassigned: 0, nodesDown: 0, sessionsDown: 0 };
 
   get moments(): readonly Moment[] {
@@ -42,27 +41,22 @@ export class Timeline {
     const { event, isUndated } = stored;
     if (isUndated) return;
     const before = this.#now;
-    let moves = 0;
+    const moves = this.#departures.in(event).filter(({ to }) => to !== '').length;
     switch (event.kind) {
       case 'EgressIPDecided':
-        moves = this.#countMoves(event);
         this.#count('unassigned', event.name, event.refusals.filter(isUnassigned).length);
         break;
       case 'EgressIPForgotten':
       case 'EgressIPDeleted':
-        this.#nodes.delete(event.name);
         this.#count('unassigned', event.name, 0);
         break;
       case 'ProberObserved':
         // How many nodes are down is not known, but the time must be marked.
         this.#count('nodesDown', 'prober/cluster', event.isolated ? 1 : 0);
         break;
-      case 'SessionObserved': {
-        const { name, bgpStatus } = event.session;
-        // '' = created a moment ago.
-        this.#count('sessionsDown', name, ['', 'Established'].includes(bgpStatus) ? 0 : 1);
+      case 'SessionObserved':
+        this.#count('sessionsDown', event.session.name, isSessionDown(event.session) ? 1 : 0);
         break;
-      }
       case 'SessionDeleted':
         this.#count('sessionsDown', event.name, 0);
         break;
@@ -93,21 +87,7 @@ export class Timeline {
     this.#parts.set(key, number);
     this.#now = { ...this.#now, [kind]: this.#now[kind] + difference };
   }
-
-  #countMoves({ name, placements }: Extract<Decision, { kind: 'EgressIPDecided' }>): number {
-    const before = this.#nodes.get(name);
-    const after = new Map(placements.map(({ address, node }) => [address, node]));
-    this.#nodes.set(name, after);
-    return placements.filter(({ address, node }) => {
-      const last = before?.get(address);
-      return last !== undefined && last !== node;
-    }).length;
-  }
 }
-
-/** Duplicates are served nevertheless. */
-const isUnassigned = ({ reason }: { readonly reason: string }): boolean =>
-  reason !== 'DuplicateAddress';
 
 function effectOf(before: Trouble, after: Trouble, moves: number): Moment['effect'] {
   const sum = ({ unassigned, nodesDown, sessionsDown }: Trouble): number =>

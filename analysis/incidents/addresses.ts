@@ -1,0 +1,213 @@
+/** Follows each address that leaves its node, until the status has it on one again. */
+import { canonicalAddress } from '../../core/address.ts';
+import type { Transition } from '../../core/events/decision.ts';
+import type { StoredEvent } from '../../core/events/event.ts';
+import type { EgressIP } from '../../core/events/fact.ts';
+import { type Decided, decidedNodes, Departures, isUnassigned } from './harm.ts';
+import { factsBehind } from './order.ts';
+import type { Trigger, Triggers } from './triggers.ts';
+
+export interface HitAddress {
+  readonly trigger: Trigger;
+  readonly egressIP: string;
+  readonly address: string;
+  readonly from: string;
+  /** Its node in the status at the end, or ''. It may be the one that it has left. */
+  readonly to: string;
+  /**
+   * `Moved`: another node took it over. `Restored`: it has a node again, after a time without one.
+   * `Removed`: it left the spec before it had a node again.
+   */
+  readonly state: 'Waiting' | 'NoNode' | 'Moved' | 'Restored' | 'Removed';
+  /** When Sluice decided that it leaves, or in assist saw it leave. */
+  readonly leftMs: number;
+  /** Undefined = it still waits, or has no node. */
+  readonly endMs?: number;
+}
+
+type OpenHit = Pick<HitAddress, 'trigger' | 'from' | 'leftMs' | 'state'>;
+
+interface Departure extends Pick<HitAddress, 'trigger' | 'from' | 'leftMs'> {
+  /** No node could host it for some time. */
+  wasRefused: boolean;
+  /** Without this, it may only have been removed from the spec. */
+  isRequested: boolean;
+}
+
+/** The node of an address, or ''. */
+interface Place {
+  readonly node: string;
+  readonly sinceMs: number;
+}
+
+interface Tracked {
+  readonly egressIP: string;
+  readonly address: string;
+  underWay?: Departure | undefined;
+  /** It leaves a node that the status has not shown yet, and counts only if that still happens. */
+  early?: Departure | undefined;
+  decided?: Place;
+  inStatus?: Place;
+}
+
+export interface StatusKnowledge {
+  /** Earlier statuses may be missing among the events. */
+  readonly statusesSinceMs: number;
+  /** Nothing before this time is asked for. */
+  readonly sinceMs: number;
+}
+
+export class AddressHits {
+  readonly #triggers: Triggers;
+  readonly #knowledge: StatusKnowledge;
+  readonly #departures = new Departures();
+  /** By EgressIP, then by address. */
+  readonly #tracked = new Map<string, Map<string, Tracked>>();
+  /** By EgressIP, the addresses of its last known spec. */
+  readonly #requested = new Map<string, ReadonlySet<string>>();
+  readonly #ended: HitAddress[] = [];
+  #isShadow = false;
+
+  constructor(triggers: Triggers, knowledge: StatusKnowledge) {
+    this.#triggers = triggers;
+    this.#knowledge = knowledge;
+  }
+
+  /** Takes the events in order. */
+  add(stored: StoredEvent): void {
+    const { event, atMs } = stored;
+    const departures = this.#departures.in(event);
+    if (event.kind === 'EgressIPDecided') this.#decide(stored, event, departures);
+    if (event.kind === 'EgressIPObserved') this.#observe(event.egressIP, atMs);
+    if (event.kind === 'EgressIPDeleted') this.#removeExcept(event.name, new Set(), atMs);
+    if (event.kind === 'WayReported') this.#isShadow = event.mode === 'shadow';
+  }
+
+  get all(): readonly HitAddress[] {
+    const all = this.#tracked.values().flatMap((own) => own.values());
+    const open = all.flatMap((tracked) => {
+      const { egressIP, address } = tracked;
+      const hit = this.#openHitOf(tracked);
+      return hit === undefined ? [] : [{ egressIP, address, ...hit, to: '' }];
+    });
+    return [...this.#ended, ...open];
+  }
+
+  #openHitOf({ underWay, decided, inStatus }: Tracked): OpenHit | undefined {
+    // In shadow mode no decision is carried out, so nothing waits for one.
+    if (underWay === undefined || this.#isShadow) return inStatus && this.#strandedOn(inStatus);
+    const { trigger, from, leftMs, isRequested, wasRefused } = underWay;
+    if (!isRequested) return undefined;
+    if (wasRefused && !decided?.node) return { trigger, from, leftMs, state: 'NoNode' };
+    const { statusesSinceMs } = this.#knowledge;
+    const mayHaveArrived = !inStatus && (decided?.sinceMs ?? leftMs) < statusesSinceMs;
+    return mayHaveArrived ? undefined : { trigger, from, leftMs, state: 'Waiting' };
+  }
+
+  /** The built-in controller has not yet moved it off a failed node, or the assigner is down. */
+  #strandedOn({ node: from }: Place): OpenHit | undefined {
+    const trigger = this.#triggers.lastingFailureOf(from);
+    return trigger && { trigger, from, leftMs: trigger.atMs, state: 'Waiting' };
+  }
+
+  #trackedOf(egressIP: string, address: string): Tracked {
+    const own = this.#tracked.get(egressIP) ?? new Map<string, Tracked>();
+    const tracked = own.get(address) ?? { egressIP, address };
+    this.#tracked.set(egressIP, own.set(address, tracked));
+    return tracked;
+  }
+
+  #decide(stored: StoredEvent, decision: Decided, departures: readonly Transition[]): void {
+    const { name, followed } = decision;
+    for (const transition of departures) this.#depart(stored, decision, transition);
+    // The built-in controller leaves an address without a node for a moment, while it moves it.
+    const refusals = decision.refusals.filter(({ reason }) => reason !== 'NotAssigned');
+    for (const { address } of refusals.filter(isUnassigned))
+      for (const departure of departuresOf(this.#trackedOf(name, address)))
+        departure.wasRefused = true;
+    const { statusesSinceMs, sinceMs } = this.#knowledge;
+    const isCarriedOut = followed === true || stored.atMs < Math.min(statusesSinceMs, sinceMs);
+    for (const [address, node] of decidedNodes(decision)) {
+      const tracked = this.#trackedOf(name, address);
+      tracked.decided = placeAfter(tracked.decided, node, stored.atMs);
+      const isUnseen = isCarriedOut && node !== '' && tracked.inStatus?.node !== node;
+      this.#settle(tracked, isUnseen ? tracked.decided : tracked.inStatus);
+    }
+  }
+
+  #depart(stored: StoredEvent, { name, followed }: Decided, transition: Transition): void {
+    const { address, from, because: reason } = transition;
+    if (this.#requested.get(name)?.has(address) === false) return;
+    const tracked = this.#trackedOf(name, address);
+    const elsewhere = tracked.inStatus?.node === from ? undefined : tracked.inStatus;
+    const leftMs = (followed && elsewhere?.sinceMs) ?? stored.atMs;
+    const linked = factsBehind(stored);
+    // The built-in controller may see a change of a node before the watcher does.
+    const trigger =
+      this.#triggers.ofMove(from, name, leftMs, linked) ??
+      this.#triggers.ofMove(from, name, stored.atMs, linked) ??
+      ({ cause: 'Other', object: `egressip/${name}`, atMs: leftMs, reason } as const);
+    const departure = { trigger, from, leftMs, wasRefused: false, isRequested: false };
+    tracked.decided = { node: '', sinceMs: stored.atMs };
+    if (tracked.underWay !== undefined || (elsewhere && !followed)) tracked.early = departure;
+    else tracked.underWay = departure;
+  }
+
+  #observe({ name, addresses, items }: EgressIP, atMs: number): void {
+    const requested = new Set(addresses.map(canonicalAddress));
+    this.#removeExcept(name, requested, atMs);
+    const byAddress = Map.groupBy(items, ({ egressIP }) => canonicalAddress(egressIP));
+    for (const address of requested) {
+      const tracked = this.#trackedOf(name, address);
+      const node = byAddress.get(address)?.[0]?.node ?? '';
+      tracked.inStatus = placeAfter(tracked.inStatus, node, atMs);
+      this.#settle(tracked, tracked.inStatus);
+    }
+  }
+
+  /** Ends the departure that is under way, if the address has arrived at this place. */
+  #settle(tracked: Tracked, place: Place | undefined): void {
+    for (const departure of departuresOf(tracked)) departure.isRequested = true;
+    if (!place?.node) return;
+    const { underWay, early, decided } = tracked;
+    const isAsDecided = decided?.node === place.node;
+    if (underWay !== undefined) {
+      const isNews = place.node !== underWay.from && place.sinceMs >= underWay.leftMs;
+      if (!isAsDecided && !isNews) return;
+      this.#arrive(tracked, underWay, place);
+    }
+    tracked.underWay = !isAsDecided && early?.from === place.node ? early : undefined;
+    if (isAsDecided || tracked.underWay !== undefined) tracked.early = undefined;
+  }
+
+  #arrive({ egressIP, address, decided }: Tracked, departure: Departure, place: Place): void {
+    const { trigger, from, leftMs, wasRefused } = departure;
+    const { node: to, sinceMs } = place;
+    // The decision was taken back before the status had changed.
+    const hasStayed = to === from && sinceMs < leftMs;
+    if (hasStayed && !wasRefused) return;
+    const endMs = Math.max(hasStayed ? (decided?.sinceMs ?? 0) : sinceMs, leftMs, trigger.atMs);
+    const state = wasRefused || to === from ? 'Restored' : 'Moved';
+    this.#ended.push({ trigger, egressIP, address, from, to, state, leftMs, endMs });
+  }
+
+  /** An address that is taken out of the spec is no loss, unless it had already lost its node. */
+  #removeExcept(egressIP: string, requested: ReadonlySet<string>, endMs: number): void {
+    const own = this.#tracked.get(egressIP) ?? new Map<string, Tracked>();
+    this.#requested.set(egressIP, requested);
+    for (const [address, { underWay, inStatus }] of own) {
+      if (requested.has(address)) continue;
+      own.delete(address);
+      if (!underWay?.isRequested || inStatus?.node === underWay.from) continue;
+      const { trigger, from, leftMs } = underWay;
+      const hit = { trigger, egressIP, address, from, leftMs, endMs };
+      this.#ended.push({ ...hit, to: '', state: 'Removed' });
+    }
+  }
+}
+
+const departuresOf = ({ underWay, early }: Tracked): readonly Departure[] =>
+  [underWay, early].filter((departure) => departure !== undefined);
+
+const placeAfter = (before: Place | undefined, node: string, atMs: number): Place =>
+  before?.node === node ? before : { node, sinceMs: atMs };

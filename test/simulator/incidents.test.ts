@@ -1,0 +1,67 @@
+/** A property test: the incidents in a simulation's log have the moves that its cluster has seen. */
+import assert from 'node:assert/strict';
+import { incidentsOf } from '../../analysis/incidents.ts';
+import { canonicalAddress } from '../../core/address.ts';
+import { EGRESSIPS } from '../../core/kinds.ts';
+import { seeds, TIMEOUT_MS } from '../seeds.ts';
+import type { Change } from './api-server.ts';
+import * as plans from './plan.ts';
+import { simulate } from './simulate.ts';
+import type { Simulation } from './simulation.ts';
+import { readEgressIP } from './truth.ts';
+import { workloadSteps } from './workload.ts';
+
+/** Other faults lose events of the log, or let a status change twice while the watcher is away. */
+function keptSteps({ shape, steps }: plans.Plan) {
+  const faults = shape.beside === undefined ? ['process terminated', 'log away'] : [];
+  return steps.filter(({ kind }) => [...workloadSteps, ...faults].includes(kind));
+}
+
+/** An address that stays in its spec, and that the status no longer has on a node. */
+function departuresIn({ collection, type, before, object }: Change) {
+  if (collection !== EGRESSIPS || type !== 'MODIFIED' || before === undefined) return [];
+  const { name, wanted, items } = readEgressIP(object);
+  const placed = items.map(({ egressIP, node }) => `${canonicalAddress(egressIP)} ${node}`);
+  return readEgressIP(before)
+    .items.map(({ egressIP, node }) => ({ address: canonicalAddress(egressIP), node }))
+    .filter(({ address }) => wanted.map(canonicalAddress).includes(address))
+    .filter(({ address, node }) => !placed.includes(`${address} ${node}`))
+    .map(({ address, node }) => `${name} ${address} from ${node}`);
+}
+
+async function departuresOf(seed: number) {
+  const inCluster: string[] = [];
+  let simulation: Simulation | undefined;
+  const onChange = (state: Simulation, change: Change) => {
+    simulation = state;
+    inCluster.push(...departuresIn(change));
+  };
+  const plan = plans.planOf(seed);
+  const steps = keptSteps(plan);
+  await simulate({ ...plan, shares: [], steps }, undefined, [{ name: 'incidents', onChange }]);
+  const inIncidents = incidentsOf(simulation?.log.history ?? [])
+    .flatMap(({ addresses }) => addresses)
+    .filter(({ state }) => state !== 'Waiting')
+    .map(({ egressIP, address, from }) => `${egressIP} ${address} from ${from}`);
+  return { inCluster: inCluster.sort(), inIncidents: inIncidents.sort() };
+}
+
+describe('each move and each lost address is in exactly one incident', () => {
+  const firstSeeds = {
+    'where Sluice assigns, also on a cloud': 1,
+    'in assist and pools': plans.FIRST_BESIDE_SEED,
+    'with many drains': plans.FIRST_DRAIN_SEED,
+  };
+  for (const [where, first] of Object.entries(firstSeeds))
+    it(where, async function () {
+      const count = seeds(40, 4);
+      this.timeout(TIMEOUT_MS + count * 10_000);
+      let departures = 0;
+      for (let seed = first; seed < first + count; seed++) {
+        const { inCluster, inIncidents } = await departuresOf(seed);
+        assert.deepEqual(inIncidents, inCluster, `seed ${seed}`);
+        departures += inCluster.length;
+      }
+      assert.ok(departures > 0, 'no address has left a node');
+    });
+});
