@@ -1,5 +1,5 @@
 /** The options and the help of `sluice history`. */
-import type { CommandSpec } from '../../adapters/command-line.ts';
+import type { CommandSpec, Options } from '../../adapters/command-line.ts';
 import { listOf, textOf } from '../../core/json.ts';
 import {
   connectionOptions,
@@ -7,21 +7,24 @@ import {
   settingsOf,
   withCurrentLog,
 } from '../shared/connection.ts';
+import { exit, Failure } from '../shared/failure.ts';
 import { withNamespace } from '../shared/object-name.ts';
 import { output, type Terminal } from '../shared/terminal.ts';
 import { sinceOf } from '../shared/time.ts';
 
 export const history = (terminal: Terminal): CommandSpec => ({
   name: 'history',
-  summary: 'show what happened to an object, or its state at a given time',
+  summary: 'show the incidents, or what happened to one object',
   description:
-    'Prints one line per event of an object and, below each, the events that caused it. With ' +
+    'Without a target, lists the incidents of the last day: the addresses and BGP sessions that ' +
+    'were hit, by their cause. With a target, prints one line per event of that object and, ' +
+    'below each, the events that caused it. With ' +
     '--at, shows its state at that time: what was observed, decided and written, and for an ' +
     'EgressIP or a routed network what "sluice why" would have answered. Of an address: which ' +
     'EgressIP had it when, on which node, and for which namespaces.',
   operands: [
     [
-      '<target>',
+      '[target]',
       'egressip/NAME, an address, namespace/NAME, claim/NAMESPACE/NAME, range/NAME, ' +
         'bgprouting/NAME or node/NAME',
     ],
@@ -38,13 +41,15 @@ export const history = (terminal: Terminal): CommandSpec => ({
     ...connectionOptions,
   ],
   examples: [
+    ['sluice history', 'what happened last night'],
     ['sluice history egressip/prod-web', 'everything that happened to it'],
     ['sluice history node/worker-1 --since 2d', 'what happened to a node in the last two days'],
     ["sluice history egressip/prod-web --at '2026-11-29 10:14'", 'where it was then, and why'],
     ['sluice history 203.0.113.10 --at 07:07', 'whose address it was then'],
     ['sluice history 203.0.113.10 --at 2026-03-14 --from *.jsonl.gz', 'the same from archives'],
   ],
-  run: async ([word = ''], given) => {
+  run: async ([word], given) => {
+    if (word === undefined) return listIncidents(given, terminal);
     const [operand, options] = withNamespace(word, given);
     const [{ history: run }, { targetOf }] = await Promise.all([
       import('./history.ts'),
@@ -66,3 +71,20 @@ export const history = (terminal: Terminal): CommandSpec => ({
     return withCurrentLog(options, terminal, (log, to) => run(log, ask, to));
   },
 });
+
+async function listIncidents(options: Options, terminal: Terminal): Promise<number> {
+  if (options['at'] !== undefined)
+    throw new Failure(exit.usage, '--at needs a target', 'For the incidents, use --since');
+  const ask = {
+    sinceMs: sinceOf(options['since'], terminal.nowMs()),
+    output: options['output'] === 'json' ? 'json' : 'text',
+    settings: settingsOf(options),
+  } as const;
+  const files = listOf(options['from']).map(textOf);
+  if (files.length > 0) {
+    const { incidentsFrom } = await import('./archive/read.ts');
+    return incidentsFrom(files, ask, terminal);
+  }
+  const { incidentHistory } = await import('./incidents.ts');
+  return withCurrentLog(options, terminal, (log, to) => incidentHistory(log, ask, to));
+}

@@ -18,6 +18,7 @@ import {
   unknownText,
 } from './address.ts';
 import { type HistoryAsk, historyAt } from './at.ts';
+import { departuresFrom } from './departures.ts';
 import { everyEvent, retainedSince } from './retained.ts';
 import { subjectsOf, type Target, unknownObject } from './target.ts';
 
@@ -43,7 +44,9 @@ export async function history(log: Readable, ask: HistoryAsk, terminal: Terminal
   if (ask.atMs !== undefined) return historyAt(log, ask, ask.atMs, terminal);
   const events = await eventsAbout(log, ask.target, terminal.signal);
   if (events.length === 0) throw await unknownObject(log, ask.target, terminal.signal);
-  return printEvents(findCauses, events, ask, terminal);
+  const { kind, name } = ask.target;
+  const left = kind === 'node' ? await departuresFrom(log, name, ask.sinceMs, terminal) : [];
+  return printEvents(findCauses, [...events, ...left].sort(byTime), ask, terminal);
 }
 
 /** The events are in the order of time. */
@@ -113,7 +116,6 @@ function addressAt(
   return exit.fine;
 }
 
-/** In order of time. */
 async function eventsAbout(
   log: Readable,
   target: Target,
@@ -123,7 +125,7 @@ async function eventsAbout(
   const retainedMs = await retainedSince(log, signal);
   for (const filter of subjectsOf(target))
     for await (const stored of everyEvent(log, filter, retainedMs, signal)) events.push(stored);
-  return events.sort(byTime);
+  return events;
 }
 
 export const keyOf = ({ stream, sequence }: Cause): string => `${stream} ${sequence}`;

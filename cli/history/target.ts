@@ -16,6 +16,9 @@ export interface Target {
   readonly address?: string;
 }
 
+/** It stands for the question without a target, which asks for the incidents. */
+export const WHOLE_CLUSTER: Target = { kind: 'cluster', name: '', kinds: [] };
+
 const kinds = [
   ...(['egressip', 'cudnbgprouting', 'cudnbgpconfig', 'node'] as const),
   ...(['cloudprivateipconfig', 'namespace', 'bgprouting', 'bgpcloudconfiguration'] as const),

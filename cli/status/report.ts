@@ -43,6 +43,7 @@ import {
 import { exit, Failure } from '../shared/failure.ts';
 import { addressIn } from '../shared/object-name.ts';
 import { type BgpReport, bgpReportOf } from './bgp.ts';
+import { type Recent, RecentReader } from './recent.ts';
 import { SinceReader } from './since.ts';
 
 export interface Report
@@ -79,11 +80,21 @@ export interface Report
   /** It has only some addresses, and neither headroom nor BGP routing. */
   readonly isFiltered: boolean;
   readonly selectors: SelectionReport;
+  /** Undefined = the past is unknown, or is not printed. */
+  readonly recent?: Recent | undefined;
 }
 
 /** What the report says about one topic, for people. */
 export interface SummaryLine {
-  readonly topic: Topic | 'HEADROOM' | 'VERDICT' | 'WARNING' | 'NOTE' | 'CHECKED' | 'NEXT';
+  readonly topic:
+    | Topic
+    | 'HEADROOM'
+    | 'VERDICT'
+    | 'WARNING'
+    | 'NOTE'
+    | 'RECENT'
+    | 'CHECKED'
+    | 'NEXT';
   readonly text: string;
   /** A warning does not change the exit code. */
   readonly state: 'problem' | 'warning' | 'fine' | 'neutral';
@@ -110,17 +121,20 @@ function lateAfter(ms: number): () => boolean {
 export class StatusReader {
   readonly #snapshot: Snapshot;
   readonly since: SinceReader;
+  readonly recent: RecentReader;
   readonly #filter: Filter;
 
   constructor(snapshot: Snapshot, filter: Filter) {
     this.#snapshot = snapshot;
     this.since = new SinceReader(this.#snapshot);
+    this.recent = new RecentReader(snapshot, filter);
     this.#filter = filter;
   }
 
   add(stored: StoredEvent): void {
     this.#snapshot.add(stored);
     this.since.add(stored);
+    this.recent.add(stored);
   }
 
   /** Throws Failure 1 when the filter names an object that does not exist. */

@@ -115,7 +115,10 @@ async function datedReport(
     // A watch outlasts a failure of NATS, and warns of it.
     if (!ask.watch || !(error instanceof Failure)) throw error;
   }
-  return { ...report, egressIPs: report.egressIPs.map((one) => reader.since.dated(one)) };
+  const egressIPs = report.egressIPs.map((one) => reader.since.dated(one));
+  const isPrinted = ask.headers || ask.output === 'json';
+  const recent = isPrinted ? await reader.recent.read(log, nowMs(), signal) : undefined;
+  return { ...report, egressIPs, recent };
 }
 
 /** A component that crashes writes no event about it, so it has to be asked. */

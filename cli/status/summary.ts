@@ -17,6 +17,7 @@ import { table } from '../shared/table.ts';
 import { paint, type Terminal } from '../shared/terminal.ts';
 import { summaryOf } from './bgp.ts';
 import { headroomLines } from './headroom.ts';
+import { recentTexts } from './recent.ts';
 import type { Report, SummaryLine } from './report.ts';
 
 const order = ['problem', 'warning', 'fine', 'neutral'];
@@ -37,12 +38,19 @@ export function summaryText(
     (a, b) => order.indexOf(a.state) - order.indexOf(b.state),
   );
   const found = report.note === undefined ? sorted : snapshotLines(report, report.note, sorted);
-  const lines = [...found, ...closingLines(report)];
+  const lines = [...found, ...recentLines(report, nowMs), ...closingLines(report)];
   const rows = lines.map(({ topic, text }) => [topic, text]);
   const paintOf = (row: number): ((text: string) => string) | undefined =>
     isColoured ? colours[lines[row]?.state ?? 'fine'] : undefined;
   return table(undefined, rows, { width: columns, paint: paintOf });
 }
+
+const recentLines = ({ recent }: Report, nowMs: number): readonly SummaryLine[] =>
+  (recent === undefined ? [] : recentTexts(recent, nowMs)).map((text) => ({
+    topic: 'RECENT',
+    text,
+    state: 'neutral',
+  }));
 
 function closingLines({ next }: Report): readonly SummaryLine[] {
   if (next === undefined) return [];

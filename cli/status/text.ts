@@ -133,7 +133,7 @@ function cellsOf({ address, node, sinceMs, state }: AddressReport, nowMs: number
 /** The same for programs; unknown values are left out. */
 export function recordOf(report: Report): object {
   const { events, probing, components, egressIPs, isolated, hostsSilent } = report;
-  const { headroom, bgp, fine, chosenBy, labels, maintenance, selectors } = report;
+  const { headroom, bgp, fine, chosenBy, labels, maintenance, selectors, recent } = report;
   return {
     fine: fine && report.knows('probes'),
     problems: report.problems.map(problemRecord),
@@ -168,6 +168,8 @@ export function recordOf(report: Report): object {
     ...(headroom !== undefined && headroom.stops.length > 0 && { stopsSluice: headroom.stops }),
     ...(headroom !== undefined && headroom.routers.length > 0 && { lastRouters: headroom.routers }),
     ...(bgp !== undefined && { bgp }),
+    ...(recent !== undefined && { incidents: recent.incidents }),
+    ...(recent?.unknown && { incidentsUnknown: recent.unknown }),
   };
 }
 

@@ -1,10 +1,12 @@
 /** The questions that the server answers with JSON; the rules are those of the commands. */
 import { topicOf } from '../../core/events/subject.ts';
+import { incidentsOf } from '../../analysis/incidents.ts';
 import type { Moment } from '../../analysis/timeline.ts';
 import { history } from '../history/history.ts';
 import { targetOf } from '../history/target.ts';
 import { plan } from '../plan/plan.ts';
 import { exit, Failure } from '../shared/failure.ts';
+import { incidentRecords } from '../shared/incidents/text.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { why } from '../why/why.ts';
 import type { Live } from './live.ts';
@@ -69,6 +71,7 @@ async function printed(
 
 const MOST_SPANS = 600;
 const MOST_EVENTS = 200;
+const MAX_INCIDENTS: number = 50;
 const HOUR_MS = 3_600_000;
 
 function timelineOf(live: Live, query: URLSearchParams): TimelineAnswer {
@@ -98,7 +101,9 @@ function timelineOf(live: Live, query: URLSearchParams): TimelineAnswer {
     });
   }
   const events = until.slice(-MOST_EVENTS).toReversed().map(eventOf);
-  return { firstMs: live.copy.events[0]?.atMs ?? toMs, fromMs, toMs, spans, events };
+  const newest = incidentsOf(live.copy.until(toMs)).slice(-MAX_INCIDENTS);
+  const incidents = incidentRecords({ incidents: newest, readSinceMs: 0 }).toReversed();
+  return { firstMs: live.copy.events[0]?.atMs ?? toMs, fromMs, toMs, spans, events, incidents };
 }
 
 function eventOf({ stored, effect }: Moment): TimelineAnswer['events'][number] {

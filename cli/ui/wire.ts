@@ -1,9 +1,10 @@
 /** What the server and the page tell each other; programs read it too (docs/guide/ui.md). */
 import type { MapAddress, MapChanges, MapEgressIP, MapNode } from '../../analysis/map.ts';
 import type { Problem, ProblemRecord } from '../../analysis/problems.ts';
+import type { IncidentRecord } from '../shared/incidents/text.ts';
 import type { BgpReport } from '../status/bgp.ts';
 
-export type { BgpReport, MapAddress, MapEgressIP, MapNode };
+export type { BgpReport, IncidentRecord, MapAddress, MapEgressIP, MapNode };
 
 /** The state at `atMs`, or what has changed since the last update. All times are since 1970. */
 export interface Update extends MapChanges {
@@ -88,4 +89,6 @@ export interface TimelineAnswer {
   readonly spans: readonly Span[];
   /** The last ones until `toMs`, the newest first. */
   readonly events: readonly TimelineEvent[];
+  /** The last ones as they stood at `toMs`, the newest first. */
+  readonly incidents: readonly IncidentRecord[];
 }

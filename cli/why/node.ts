@@ -11,6 +11,7 @@ import { describeDrain } from '../../core/node-annotations.ts';
 import { count, list, moment, printable } from '../../core/sentences.ts';
 import { loadText, requireNode, sessionsText, unwrittenText } from '../nodes/nodes.ts';
 import { exit } from '../shared/failure.ts';
+import type { IncidentRecord } from '../shared/incidents/text.ts';
 import { parseObjectName } from '../shared/object-name.ts';
 import { readAboutNodes } from '../shared/read-snapshot.ts';
 import { type Readable, readToEnd } from '../shared/read.ts';
@@ -19,6 +20,7 @@ import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { age } from '../shared/time.ts';
 import { closingOf, closingText } from './closing.ts';
 import { type NodeHistory, nodeHistoryOf } from './node-history.ts';
+import { incidentsOfNode, nodeIncidentsText } from './node-incidents.ts';
 import type { WhyAsk } from './question.ts';
 import { warningsText } from './text.ts';
 
@@ -36,6 +38,8 @@ interface Answer extends NodeReport {
   readonly nodeWarnings: readonly HostWarning[];
   readonly history: NodeHistory;
   readonly events: readonly StoredEvent[];
+  /** What it has lost in the last day, the newest first. */
+  readonly incidents: readonly IncidentRecord[];
 }
 
 /** Exit code 0 when the node can host addresses, else 1. Throws Failure when it is unknown. */
@@ -61,6 +65,7 @@ export async function whyNode(
     ),
     history: histories.get(name) ?? {},
     events: await latestEvents(log, name, signal),
+    incidents: await incidentsOfNode(log, snapshot, name, terminal),
   };
   const problems = problemsOf(snapshot, nowMs(), terminal);
   const isFine = nodeVerdicts(problems)(name);
@@ -71,7 +76,7 @@ export async function whyNode(
     isFine && !isPast ? nextStepsOf(snapshot, scope) : undefined,
   );
   if (output === 'json') writeJson(terminal, { ...answer, ...closing }, 2);
-  else terminal.out(textOf(answer, terminal) + closingText(closing, all));
+  else terminal.out(textOf(answer, all, terminal) + closingText(closing, all));
   return isFine ? exit.fine : exit.notFine;
 }
 
@@ -91,7 +96,7 @@ async function latestEvents(
   return events.toSorted((a, b) => a.sequence - b.sequence).slice(-MAX_EVENTS);
 }
 
-function textOf(answer: Answer, terminal: Terminal): string {
+function textOf(answer: Answer, all: boolean, terminal: Terminal): string {
   const { node, addresses, sessions, events } = answer;
   const nowMs = terminal.nowMs();
   const { columns: width } = terminal;
@@ -112,6 +117,7 @@ function textOf(answer: Answer, terminal: Terminal): string {
   return [
     `${printable(headOf(answer, nowMs))}\n${notes}${label}${bgp}`,
     rows.length === 0 ? '' : table(['EGRESSIP', 'ADDRESS', 'IF THE NODE IS LOST'], rows),
+    nodeIncidentsText(answer.incidents, all, terminal),
     past.length === 0
       ? ''
       : `Latest events (all: sluice history node/${node}):\n${table(undefined, past, { width })}`,

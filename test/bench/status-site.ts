@@ -8,15 +8,19 @@ import { openLog } from '../../adapters/nats/connect.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
 import { readLatest } from '../../cli/shared/read.ts';
 import type { ServiceName } from '../../core/events/event.ts';
+import type { Fact } from '../../core/events/fact.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
+import type { Decided } from '../../services/assigner/state/entities.ts';
 import { publisher as publisherService } from '../../services/publisher/service.ts';
 import { forever } from '../adapters/nats-words.ts';
 import { Installed, namespace, openInstalled } from '../chart/installed.ts';
 import { playKubelet, runningPods } from '../chart/kubelet.ts';
 import { type PodPlace, secretOf } from '../chart/pods.ts';
 import { allRun } from '../cli/process.ts';
-import { egressIPAt } from './cluster.ts';
-import { answerOf, writeLongLog } from './long-log.ts';
+import { itemsOf } from '../facts.ts';
+import { egressIPAt, nodeAt, sees } from './cluster.ts';
+import { answerOf, appendTo, plain, writeLongLog } from './long-log.ts';
+import { range } from './measure.ts';
 
 export interface Shape {
   readonly nodes: number;
@@ -29,6 +33,8 @@ export interface Site {
   /** What `sluice` needs to connect: the login for people, or only a kubeconfig. */
   readonly envs: Readonly<Record<'login' | 'kubeconfig', NodeJS.ProcessEnv>>;
   readonly watcher: NatsLog;
+  /** Takes so many addresses from their nodes, which then work again. */
+  readonly move: (addresses: number) => Promise<void>;
   readonly stopAssigner: () => Promise<void>;
 }
 
@@ -75,7 +81,8 @@ export async function onSite<Result>(
     const NATS_PASSWORD = await system.password('sre');
     const login = { NATS_URL: servers.join(), NATS_CA, NATS_USER: 'sre', NATS_PASSWORD };
     const envs = { login, kubeconfig: { KUBECONFIG: plane.kubeconfig } };
-    return await measure({ envs, watcher, stopAssigner: () => system.stopComponents() });
+    const move = (addresses: number): Promise<void> => failAndReturn(watcher, reader, addresses);
+    return await measure({ envs, watcher, move, stopAssigner: () => system.stopComponents() });
   } finally {
     for (const close of closers) await close();
   }
@@ -107,10 +114,47 @@ async function startAssigner(system: Installed, programs: string, log: NatsLog):
   for (const other of ['watcher', 'publisher', 'bgp', 'aws-sync'])
     await system.plane.api.call('DELETE', `${deployments}/sluice-${other}`);
   await system.startComponents(programs);
+  await untilAtRest(log, 0);
+}
+
+/** The assigner has processed the watcher's stream up to this sequence. */
+async function untilAtRest(log: NatsLog, end: number): Promise<void> {
   await eventually('the assigner is at rest', patiently, async () => {
     const services = await log.servicesNow(forever);
-    return services.some(({ copies }) => copies[0]?.assured?.hasHeadroom === true);
+    return services.some(
+      ({ copies: [copy] }) =>
+        copy?.assured?.hasHeadroom === true && (copy.processed['watcher'] ?? 0) >= end,
+    );
   });
+}
+
+/** Each node has four addresses. The assigner moves them, and the statuses follow it. */
+async function failAndReturn(watcher: NatsLog, reader: NatsLog, addresses: number): Promise<void> {
+  const report = (facts: readonly Fact[]): Promise<void> =>
+    appendTo(watcher, 'watcher', facts.map(plain));
+  const failed = range(addresses / 4).map((index) => nodeAt(100 + index));
+  const names = new Set(failed.map(({ name }) => name));
+  const startMs = Date.now();
+  await report(failed.map((node) => sees({ ...node, ready: false })));
+  let decisions: Decided[] = [];
+  await eventually('all addresses have other nodes', patiently, async () => {
+    const all = await readLatest(reader, ['assigner'], forever, 'egressip.*');
+    decisions = all.flatMap(({ event, atMs }) =>
+      event.kind === 'EgressIPDecided' && atMs >= startMs ? event : [],
+    );
+    return all.every(
+      ({ event }) =>
+        event.kind !== 'EgressIPDecided' || event.placements.every(({ node }) => !names.has(node)),
+    );
+  });
+  await report(
+    decisions.map(({ name, placements }) => {
+      const egressIP = { ...egressIPAt(Number(name.split('-')[1])), items: itemsOf(placements) };
+      return { kind: 'EgressIPObserved', egressIP };
+    }),
+  );
+  await report(failed.map(sees));
+  await untilAtRest(reader, await watcher.endOf('watcher'));
 }
 
 /** Returns how to end that. */

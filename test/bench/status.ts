@@ -13,6 +13,7 @@ import { onSite, type Shape, type Site } from './status-site.ts';
 
 const NODES = 5_000;
 const ROUNDS = 3;
+const MOVES = 5_000;
 /** How many times its time at a tenth of the size a command may take. */
 const GROWTH = 12;
 
@@ -82,11 +83,15 @@ async function bench(
         const times = value / (tenth[index]?.value ?? 0);
         return { name: `${name}, a tenth = 1`, value: times, unit: '', limit: GROWTH };
       });
+      await site.move(MOVES);
+      const moved = { ...status, expected: /RECENT .* at least \d+ addresses moved/ };
+      const afterMoves = await rowOf(site, moved, `, after ${MOVES} moves`);
       await site.stopAssigner();
       const failed = range(10).map((index) => plain(sees(nodeAt(index, false))));
       await appendTo(site.watcher, 'watcher', failed);
       const down = { ...status, expected: /node-\d+ +\d\w+ +NodeDown/, limit: 7_000 };
-      return [...rows, ...growth, await rowOf(site, down, ', ten nodes and the assigner down')];
+      const whileDown = await rowOf(site, down, ', ten nodes and the assigner down');
+      return [...rows, ...growth, afterMoves, whileDown];
     });
   } finally {
     removeFolder(programs);

@@ -1,6 +1,7 @@
 /** Keeps of the events of archives only those that one question needs. */
 import type { Read } from '../../../adapters/nats/history-reader.ts';
 import { contains, type Observation, objectName } from '../../../analysis/coverage.ts';
+import { mayBearOnIncidents } from '../../../analysis/incidents.ts';
 import { isEgressIP, neededFacts } from '../../../analysis/why.ts';
 import type { Cause, ServiceName, StoredEvent } from '../../../core/events/event.ts';
 import { exit, Failure } from '../../shared/failure.ts';
@@ -8,7 +9,9 @@ import { MOST_EVENTS } from '../../shared/log-copy.ts';
 import { SKEW_MS } from '../../shared/time.ts';
 import { mentions } from '../../tail/address.ts';
 import type { HistoryAsk } from '../at.ts';
+import { leaving } from '../departures.ts';
 import { type CauseOf, keyOf } from '../history.ts';
+import { WHOLE_CLUSTER } from '../target.ts';
 import { twoClusters } from './clusters.ts';
 import type { EventFiles, SortedLine } from './files.ts';
 import { checkedEvent, INVALID, isOfAddresses } from './format.ts';
@@ -18,6 +21,7 @@ import { Timeline } from './timeline.ts';
 /** What may be kept, by an estimate from the lengths of the lines. */
 const MAX_KEPT_MIB = 256;
 const SMALL_BYTES = 200;
+const INCIDENT_LEAD_MS: number = 3_600_000;
 
 /** The run of a fact, and each baseline that has it, tell how long it is known to be the last. */
 type Sources = Pick<Run, 'knownUntilMs'>[];
@@ -38,6 +42,7 @@ export class Excerpt {
   readonly #ask: HistoryAsk;
   readonly #files: EventFiles;
   readonly #objects: ReadonlySet<string>;
+  readonly #leavesTarget: (read: Read) => boolean;
   readonly #runs = new Map<ServiceName, Run[]>();
   #facts: KeptFact[] = [];
   /** Needless facts are dropped when there are more than this. */
@@ -54,6 +59,7 @@ export class Excerpt {
     this.#ask = ask;
     this.#files = files;
     this.#objects = new Set(ask.target.kinds.map((kind) => `${kind}/${ask.target.name}`));
+    this.#leavesTarget = leaving(ask.target.name);
   }
 
   /** Call it first, and once. Throws Failure 64 beyond the limit, and for two clusters. */
@@ -184,8 +190,12 @@ export class Excerpt {
 
   #needs({ stream, object, atMs, hasAddress }: SortedLine): boolean {
     const { target, atMs: askedMs } = this.#ask;
-    if (target.address === undefined)
-      return askedMs === undefined ? this.#objects.has(object) : atMs <= askedMs;
+    if (target === WHOLE_CLUSTER) return mayBearOnIncidents(stream, object);
+    if (target.address === undefined && askedMs !== undefined) return atMs <= askedMs;
+    if (target.address === undefined) {
+      const mayLeaveNode = target.kind === 'node' && stream === 'assigner' && isEgressIP(object);
+      return mayLeaveNode || this.#objects.has(object);
+    }
     if (!isEgressIP(object)) return isOfAddresses(object);
     return hasAddress || this.#related.has(`${stream} ${object}`);
   }
@@ -201,8 +211,11 @@ export class Excerpt {
     return isNeeded || before?.uid !== uid || before.run !== run || run.isBaseline;
   }
 
-  #isShown({ stream, object }: SortedLine, { event }: Read): boolean {
+  #isShown({ stream, object }: SortedLine, read: Read): boolean {
     const { target, atMs } = this.#ask;
+    const { event } = read;
+    if (target.kind === 'node' && atMs === undefined)
+      return this.#objects.has(object) || this.#leavesTarget(read);
     if (target.address === undefined) return true;
     const subject = `${stream} ${object}`;
     if (mentions(event, target.address)) this.#related.add(subject);
@@ -224,8 +237,10 @@ export class Excerpt {
 
   /** For `--at`, and before `--since`, the last event of each object is enough. */
   #slotOf(read: Read): string {
-    const { atMs, sinceMs = -Infinity } = this.#ask;
-    const isListed = atMs === undefined && read.atMs >= sinceMs;
+    const { atMs, sinceMs = -Infinity, target } = this.#ask;
+    // An incident may have begun before the period.
+    const leadMs = target === WHOLE_CLUSTER ? INCIDENT_LEAD_MS : 0;
+    const isListed = atMs === undefined && read.atMs >= sinceMs - leadMs;
     return isListed ? `${keyOf(read)} ${read.atMs}` : read.subject;
   }
 }

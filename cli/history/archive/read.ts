@@ -1,6 +1,7 @@
 /** `sluice history --from`: answers from archives, and from the output of `tail -o json`. */
 import { setFlagsFromString } from 'node:v8';
 import { contains, gapsIn, type Span, within } from '../../../analysis/coverage.ts';
+import { incidentsOf } from '../../../analysis/incidents.ts';
 import type { StoredEvent } from '../../../core/events/event.ts';
 import { warningLines } from '../../shared/components.ts';
 import { exit, Failure } from '../../shared/failure.ts';
@@ -9,7 +10,8 @@ import type { Terminal } from '../../shared/terminal.ts';
 import { unknownText } from '../address.ts';
 import { type HistoryAsk, historyAt } from '../at.ts';
 import { addressHistory, type CauseOf, printEvents } from '../history.ts';
-import { unknownObject } from '../target.ts';
+import { type IncidentsAsk, printIncidents } from '../incidents.ts';
+import { unknownObject, WHOLE_CLUSTER } from '../target.ts';
 import { Excerpt } from './excerpt.ts';
 import { EventFiles } from './files.ts';
 import type { Hole, Timeline } from './timeline.ts';
@@ -23,10 +25,25 @@ interface Question {
 }
 
 /** Throws Failure 64 for a file that cannot be read or has no event, and for two clusters. */
-export async function historyFrom(
+export const historyFrom = (
   paths: readonly string[],
   ask: HistoryAsk,
   terminal: Terminal,
+): Promise<number> => withFiles(paths, ask, terminal, answer);
+
+/** The same without a target. */
+export const incidentsFrom = (
+  paths: readonly string[],
+  ask: IncidentsAsk,
+  terminal: Terminal,
+): Promise<number> =>
+  withFiles(paths, { ...ask, target: WHOLE_CLUSTER, atMs: undefined }, terminal, listIncidents);
+
+async function withFiles(
+  paths: readonly string[],
+  ask: HistoryAsk,
+  terminal: Terminal,
+  use: (question: Question, terminal: Terminal) => Promise<number>,
 ): Promise<number> {
   const files = new EventFiles(ask.target.address, terminal.signal);
   // During a long read, V8 would give 100 MB more to objects that live for one line.
@@ -37,7 +54,7 @@ export async function historyFrom(
     const question = { ask, excerpt, timeline: await excerpt.collect() };
     const warnings = [...files.warnings, ...files.baselines.warnings, ...warningsOf(question)];
     terminal.err(warningLines(warnings));
-    return await answer(question, { ...terminal, warnings });
+    return await use(question, { ...terminal, warnings });
   } finally {
     setFlagsFromString('--semi-space-growth-factor=2');
     files.close();
@@ -81,12 +98,25 @@ async function answer(question: Question, terminal: Terminal): Promise<number> {
     return addressHistory(findCauses, { covered, events, observations, mayBeMixed }, ask, terminal);
   }
   if (ask.atMs !== undefined) return stateAt(question, ask.atMs, terminal);
-  const fromMs = ask.sinceMs ?? events[0]?.atMs ?? -Infinity;
-  for (const gap of gapsIn(covered))
-    if (gap.untilMs > fromMs) terminal.err(`${unknownText(gap, ask.sinceMs)}\n`);
-  if (covered.length === 0) terminal.err(`${unknownText(timeline.afterEnd)}\n`);
+  for (const sentence of unknownTimes(question)) terminal.err(`${sentence}\n`);
   if (events.length > 0) return printEvents(findCauses, events, ask, terminal);
   throw await unknownObject(new LogCopy().at(Infinity), ask.target, terminal.signal);
+}
+
+async function listIncidents(question: Question, terminal: Terminal): Promise<number> {
+  const { ask, excerpt } = question;
+  const incidents = incidentsOf(excerpt.events, { sinceMs: ask.sinceMs });
+  const remarks = { unknown: unknownTimes(question), none: 'The files have no incident.' };
+  return printIncidents({ incidents, readSinceMs: 0 }, remarks, ask, terminal);
+}
+
+/** Returns a sentence for each time in the asked period that the files do not cover. */
+function unknownTimes({ ask, excerpt, timeline }: Question): readonly string[] {
+  const { covered, afterEnd } = timeline;
+  const fromMs = ask.sinceMs ?? excerpt.events[0]?.atMs ?? -Infinity;
+  const gaps = gapsIn(covered).filter(({ untilMs }) => untilMs > fromMs);
+  const sentences = gaps.map((gap) => unknownText(gap, ask.sinceMs));
+  return covered.length === 0 ? [...sentences, unknownText(afterEnd)] : sentences;
 }
 
 function stateAt(question: Question, atMs: number, terminal: Terminal): Promise<number> {

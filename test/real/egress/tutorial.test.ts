@@ -7,6 +7,7 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { dirname } from 'node:path';
+import { openLog } from '../../../adapters/nats/connect.ts';
 import { openSystem, type System } from '../../../dev/cluster/system.ts';
 import { sluiceProgram } from '../../../dev/controlplane/services.ts';
 import { findTools } from '../../../dev/controlplane/tools.ts';
@@ -116,6 +117,14 @@ describeRealEgress('the manual', function (ground) {
     it(`tutorial, block ${index + 1}: ${step.commands.split('\n')[0]}`, () =>
       assertPrints(step, outputOf));
 
+  /** Otherwise the failures of worker-1 in all guides would be one incident. */
+  async function forgetPast(): Promise<void> {
+    await run('until sluice why node/worker-1; do sleep 1; done');
+    const log = await openLog({ servers: [system.plane.natsUrl], name: 'test' });
+    await log.reset();
+    await log.close();
+  }
+
   /** The guides begin with two egress nodes that answer, and `web` on the first. */
   async function placeWeb(): Promise<void> {
     await lab.repair('worker-1');
@@ -128,8 +137,9 @@ describeRealEgress('the manual', function (ground) {
         namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'default' } },
       },
     };
+    await run('kubectl delete egressip --all');
+    await forgetPast();
     const printed = await run(`
-      kubectl delete egressip --all
       until kubectl get nodes -l k8s.ovn.org/egress-assignable | grep -q worker-1; do sleep 1; done
       kubectl label node worker-2 k8s.ovn.org/egress-assignable-
       echo '${JSON.stringify(web)}' | kubectl apply -f -

@@ -1,0 +1,203 @@
+/** An incident as a sentence and as JSON, the same in each command and on the map. */
+import type {
+  HitAddress,
+  HitSession,
+  Incident,
+  IncidentCause,
+} from '../../../analysis/incidents.ts';
+import { count, list, moment } from '../../../core/sentences.ts';
+import { age } from '../time.ts';
+import type { FoundIncidents } from './read.ts';
+
+/** An incident, with all that is said about it. Its times are in the format of RFC 3339. */
+export interface IncidentRecord {
+  readonly start: string;
+  /** Absent = it goes on. */
+  readonly end?: string;
+  readonly cause: IncidentCause;
+  /** `node/worker-4`, `egressip/web` or `neighbor/203.0.113.1`. */
+  readonly objects: readonly string[];
+  readonly summary: string;
+  /** A limit has left out some of its events, so it may have hit more. */
+  readonly atLeast?: true;
+  readonly addresses: readonly (Timed & Omit<HitAddress, Internal>)[];
+  readonly sessions: readonly (Timed & Omit<HitSession, Internal | 'isPresumed'>)[];
+}
+
+type Internal = 'trigger' | 'leftMs' | 'endMs';
+
+interface Timed {
+  /** When Sluice learned of its cause, or of the loss of a session. */
+  readonly start: string;
+  readonly end?: string;
+  /** Only the failure of its node was reported. */
+  readonly presumed?: true;
+}
+
+/** The oldest is first. */
+export function incidentRecords({
+  incidents,
+  readSinceMs,
+}: FoundIncidents): readonly IncidentRecord[] {
+  return incidents.map((incident) => {
+    const { startMs, lastMs, isOver, cause } = incident;
+    const isPartial = startMs <= readSinceMs;
+    return {
+      ...timesOf(startMs, isOver ? lastMs : undefined),
+      cause,
+      objects: objectsOf(incident),
+      summary: summaryOf(incident, isPartial ? 'at least ' : ''),
+      ...(isPartial && { atLeast: true }),
+      addresses: incident.addresses.map(addressRecord),
+      sessions: incident.sessions.map(sessionRecord),
+    };
+  });
+}
+
+function addressRecord(hit: HitAddress): IncidentRecord['addresses'][number] {
+  const { egressIP, address, from, to, state } = hit;
+  return { egressIP, address, from, to, state, ...timesOf(hit.trigger.atMs, hit.endMs) };
+}
+
+function sessionRecord(hit: HitSession): IncidentRecord['sessions'][number] {
+  const { node, neighbor, vrf, state } = hit;
+  const presumed = hit.isPresumed && { presumed: true as const };
+  return { node, neighbor, vrf, state, ...timesOf(hit.leftMs, hit.endMs), ...presumed };
+}
+
+const timesOf = (startMs: number, endMs: number | undefined): Timed => ({
+  start: new Date(startMs).toISOString(),
+  ...(endMs !== undefined && { end: new Date(endMs).toISOString() }),
+});
+
+/** `14:47:41 (2m ago)`. */
+export function startText({ start }: IncidentRecord, nowMs: number): string {
+  const startMs = Date.parse(start);
+  return `${moment(startMs, nowMs)} (${age(nowMs - startMs)} ago)`;
+}
+
+const unique = (texts: readonly string[]): readonly string[] => [...new Set(texts)];
+
+const objectsOf = ({ triggers }: Incident): readonly string[] =>
+  unique(triggers.map(({ object }) => object));
+
+function summaryOf(incident: Incident, atLeast: string): string {
+  const effects = [...addressEffects(incident), ...sessionEffects(incident)];
+  const text = effects.map((effect) => atLeast + effect).join('; ');
+  const cause = causeText(incident);
+  if (cause !== '') return `${cause}: ${text}`;
+  const reasons = unique(incident.triggers.flatMap(({ reason }) => reason || []));
+  if (reasons[0] === undefined) return text;
+  return `${text}. ${reasons.length === 1 ? 'Reason' : 'First reason'}: ${reasons[0]}`;
+}
+
+/** What happened to one node, and to several. */
+const nodeVerbs: Readonly<Partial<Record<IncidentCause, readonly [string, string]>>> = {
+  NodeFailed: ['failed', 'failed'],
+  NodeDrained: ['was drained', 'were drained'],
+  NodeRelabelled: ['was relabelled', 'were relabelled'],
+  NodeDeleted: ['was deleted', 'were deleted'],
+};
+
+/** '' = the effects say all that is known. */
+function causeText(incident: Incident): string {
+  const { cause, triggers } = incident;
+  const objects = objectsOf(incident);
+  const names = objects.map((object) => object.slice(object.indexOf('/') + 1));
+  const [first] = triggers;
+  const times = triggers.length > names.length ? ` ${triggers.length} times` : '';
+  const several = (noun: string, verb: string): string =>
+    `${names.length} ${noun} (${list(names, 2)}) ${verb}${times}`;
+  if (cause === 'Edit') {
+    if (!first.object.startsWith('egressip/')) return `the BGP config was edited${times}`;
+    if (names.length > 1) return several('EgressIPs', 'were edited');
+    return `the EgressIP ${names[0]} was edited${times}`;
+  }
+  const verbs = nodeVerbs[cause];
+  if (verbs === undefined) return '';
+  if (names.length > 1) return several('nodes', verbs[1]);
+  if (cause !== 'NodeFailed' || times !== '') return `${names[0]} ${verbs[0]}${times}`;
+  const failure = first.condition === 'not ready' ? 'was reported NotReady' : 'stopped answering';
+  return `${names[0]} ${failure}`;
+}
+
+function addressEffects({ addresses, cause, triggers }: Incident): readonly string[] {
+  const origin = triggers.length > 1 ? 'each report' : 'that report';
+  // Without a known cause, only a time without a node says something.
+  const isTimed = cause !== 'Other';
+  const effect = (
+    states: readonly HitAddress['state'][],
+    [one, many]: readonly [string, string],
+    timeOf: (times: readonly number[]) => string = () => '',
+  ): readonly string[] => {
+    const own = addresses.filter(({ state }) => states.includes(state));
+    const { length } = unique(own.map(({ egressIP, address }) => `${egressIP} ${address}`));
+    if (length === 0) return [];
+    const times = own.map(({ trigger, endMs = trigger.atMs }) => endMs - trigger.atMs);
+    return [count(length, `address ${one}`, `addresses ${many}`) + timeOf(times)];
+  };
+  return [
+    ...effect(['NoNode'], ['has no node', 'have no node']),
+    ...effect(['Waiting'], ['waits for a new node', 'wait for a new node']),
+    ...effect(
+      ['Restored', 'Removed'],
+      ['had no node', 'had no node'],
+      (times) => ` ${lastedText(times)}${isTimed ? ` from ${origin}` : ''}`,
+    ),
+    ...effect(['Moved'], ['moved', 'moved'], (times) =>
+      isTimed ? ` within ${upperBound(longest(times))} of ${origin}` : '',
+    ),
+  ];
+}
+
+function sessionEffects({ sessions }: Incident): readonly string[] {
+  const effect = (
+    state: HitSession['state'],
+    textOf: (isOne: boolean, own: readonly HitSession[]) => string,
+  ): readonly string[] => {
+    const own = sessions.filter((session) => session.state === state);
+    const each = Map.groupBy(own, ({ node, neighbor, vrf }) => `${node} ${neighbor} ${vrf}`);
+    if (each.size === 0) return [];
+    const subject = `${count(each.size, 'BGP session')}${partiesOf(own)}`;
+    return [`${subject} ${textOf(each.size === 1, own)}`];
+  };
+  const down = (own: readonly HitSession[]): string =>
+    own.every(({ isPresumed }) => isPresumed) ? 'presumed down' : 'reported down';
+  const restored = (isOne: boolean, own: readonly HitSession[]): string => {
+    const times = own.map(({ leftMs, endMs = leftMs }) => endMs - leftMs);
+    const byKey = Map.groupBy(own, ({ node, neighbor, vrf }) => `${node} ${neighbor} ${vrf}`);
+    const losses = longest([...byKey.values()].map(({ length }) => length));
+    const repeats = losses > 1 ? ` ${losses} times,` : '';
+    return `${isOne ? 'was' : 'were'} ${down(own)}${repeats} ${lastedText(times)}`;
+  };
+  return [
+    ...effect('Down', (isOne, own) => `${isOne ? 'is' : 'are'} ${down(own)}`),
+    ...effect('Restored', restored),
+    ...effect('Removed', (isOne) => `${isOne ? 'has' : 'have'} ended`),
+  ];
+}
+
+/** ` of worker-1 with 203.0.113.1`. It leaves out the nodes that are the cause. */
+function partiesOf(sessions: readonly HitSession[]): string {
+  const nodes = unique(sessions.map(({ node }) => node));
+  const isNamed = sessions.some(({ trigger }) => nodeVerbs[trigger.cause] !== undefined);
+  if (isNamed) return '';
+  const neighbors = unique(sessions.map(({ neighbor }) => neighbor));
+  return `${nodes.length === 1 ? ` of ${nodes[0]}` : ''} with ${list(neighbors.toSorted(), 2)}`;
+}
+
+const longest = (times: readonly number[]): number => times.reduce((a, b) => Math.max(a, b), 0);
+
+/** `for 4m10s`, or `for up to 4m10s` if the times differ by more than a tenth. */
+function lastedText(times: readonly number[]): string {
+  const most = longest(times);
+  return `for ${times.every((ms) => ms >= 0.9 * most) ? '' : 'up to '}${upperBound(most)}`;
+}
+
+/** It rounds up, so that "within" is true. */
+function upperBound(ms: number): string {
+  const roundedUp = (unitMs: number): number => Math.max(1, Math.ceil(ms / unitMs)) * unitMs;
+  if (ms <= 9_900) return `${(roundedUp(100) / 1_000).toFixed(1)} s`;
+  if (ms < 600_000) return age(roundedUp(1_000));
+  return age(roundedUp(ms < 8 * 3_600_000 ? 60_000 : 3_600_000));
+}

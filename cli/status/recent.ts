@@ -1,0 +1,110 @@
+/** The incidents of the past hour, for `sluice status`. They never change its verdict. */
+import { bearsOnIncidents } from '../../analysis/incidents.ts';
+import type { Snapshot } from '../../analysis/snapshot.ts';
+import type { StoredEvent } from '../../core/events/event.ts';
+import { count, moment } from '../../core/sentences.ts';
+import { type FoundIncidents, readIncidents } from '../shared/incidents/read.ts';
+import { type IncidentRecord, incidentRecords, startText } from '../shared/incidents/text.ts';
+import { firstOf, interrupted, type Readable } from '../shared/read.ts';
+
+const PERIOD_MS: number = 3_600_000;
+const MAX_SHOWN: number = 3;
+/** People wait for the rest of the answer. */
+const MAX_READ_MS: number = 3_000;
+
+export interface Recent {
+  /** The newest is first. */
+  readonly incidents: readonly IncidentRecord[];
+  /** Why there may have been others, as a sentence, or ''. */
+  readonly unknown: string;
+}
+
+interface Filter {
+  readonly names?: readonly string[];
+  readonly node?: string | undefined;
+}
+
+interface Found extends FoundIncidents {
+  /** The log lacks the time before this, in which the cluster had traffic to lose; 0 = none. */
+  readonly logSinceMs: number;
+}
+
+export class RecentReader {
+  readonly #snapshot: Snapshot;
+  readonly #filter: Filter;
+  /** Undefined = it must be read again. */
+  #found: Promise<Found> | undefined;
+
+  constructor(snapshot: Snapshot, { names = [], node }: Filter) {
+    this.#snapshot = snapshot;
+    this.#filter = { names, node };
+  }
+
+  add(stored: StoredEvent): void {
+    if (bearsOnIncidents(stored)) this.#found = undefined;
+  }
+
+  /** Undefined = objects alone have no past. It throws only for Ctrl-C. */
+  async read(log: Readable, nowMs: number, signal: AbortSignal): Promise<Recent | undefined> {
+    if (!this.#snapshot.knows('history')) return undefined;
+    const sinceMs = Math.max(0, nowMs - PERIOD_MS);
+    try {
+      this.#found ??= this.#find(log, sinceMs, signal);
+      const found = await this.#found;
+      const incidents = found.incidents
+        .filter(({ lastMs }) => lastMs >= sinceMs)
+        .sort((a, b) => b.lastMs - a.lastMs);
+      const records = incidentRecords({ ...found, incidents });
+      return { incidents: records, unknown: unknownText(found, sinceMs, nowMs) };
+    } catch {
+      if (signal.aborted) throw interrupted();
+      this.#found = undefined;
+      return { incidents: [], unknown: 'the past hour could not be read. See: sluice history' };
+    }
+  }
+
+  async #find(log: Readable, sinceMs: number, signal: AbortSignal): Promise<Found> {
+    const within = AbortSignal.any([signal, AbortSignal.timeout(MAX_READ_MS)]);
+    const [found, oldest] = await Promise.all([
+      readIncidents(log, this.#snapshot, { sinceMs, ...this.#filter }, within),
+      firstOf(log, 'watcher', within),
+    ]);
+    const beginMs = oldest?.atMs ?? 0;
+    const isPartial = beginMs > sinceMs && hasOlderObjects(this.#snapshot, beginMs);
+    return { ...found, logSinceMs: isPartial ? beginMs : 0 };
+  }
+}
+
+/** A log that is older than all EgressIPs and BGP configs has missed nothing. */
+function hasOlderObjects(snapshot: Snapshot, atMs: number): boolean {
+  // Kubernetes rounds the time of creation down to a second.
+  const isOlder = ({ createdMs }: { readonly createdMs: number }): boolean =>
+    createdMs + 1_000 <= atMs;
+  return [...snapshot].some(({ event }) => {
+    if (event.kind === 'EgressIPObserved') return isOlder(event.egressIP);
+    return event.kind === 'BgpConfigObserved' && isOlder(event.config);
+  });
+}
+
+function unknownText({ readSinceMs, logSinceMs }: Found, sinceMs: number, nowMs: number): string {
+  if (readSinceMs >= sinceMs && readSinceMs > logSinceMs)
+    return `not all events before ${moment(readSinceMs, nowMs)} were read. See: sluice history`;
+  if (logSinceMs <= sinceMs) return '';
+  return `the log begins at ${moment(logSinceMs, nowMs)}, so earlier incidents are unknown`;
+}
+
+/** One text for each of the newest incidents, and one for the rest. */
+export function recentTexts({ incidents, unknown }: Recent, nowMs: number): readonly string[] {
+  const shown = incidents.slice(0, MAX_SHOWN).sort((a, b) => (a.start < b.start ? 1 : -1));
+  const texts = shown.map((one) => `${startText(one, nowMs)} ${one.summary}${hintOf(one)}`);
+  const more = incidents.length - shown.length;
+  const others = `${unknown === '' ? '' : 'at least '}${count(more, 'other incident')}`;
+  if (more > 0) return [...texts, `and ${others} in the past hour. See: sluice history`];
+  // An incident that says "at least" has said it.
+  return unknown === '' || shown.some(({ atLeast }) => atLeast) ? texts : [...texts, unknown];
+}
+
+function hintOf({ objects: [object = '', ...others], addresses }: IncidentRecord): string {
+  if (addresses.length === 0) return '';
+  return `. See: sluice history${others.length === 0 ? ` ${object}` : ''}`;
+}

@@ -1,0 +1,48 @@
+/** The incidents of a long night, and of more moves than `status` reads. */
+import assert from 'node:assert/strict';
+import { Site } from './incident-site.ts';
+
+const MINUTE = 60_000;
+
+describe('incidents with many events', () => {
+  let site: Site;
+  beforeEach(async () => {
+    site = await new Site('a takeover').start();
+  });
+  afterEach(() => site.world.end());
+
+  it('a node that flaps all night is one', async () => {
+    const { world } = site;
+    for (let flap = 0; flap < 40; flap++)
+      for (const isReady of [false, true]) {
+        site.setReady('worker-4', isReady);
+        await world.advance(isReady ? 9 * MINUTE : MINUTE);
+      }
+    const [unknown, incident, hit, end] = (await site.history()).split('\n');
+    assert.match(unknown ?? '', /the log begins then/);
+    assert.match(incident ?? '', /worker-4 failed 40 times: 25 addresses had no node for 60s /);
+    assert.deepEqual([hit?.trim().split(':')[0], end], ['EgressIPs', '']);
+    assert.equal((await site.recent()).length, 1);
+  });
+
+  it('status says "at least" beyond its limit, and history counts all', async () => {
+    const { world } = site;
+    for (let index = 0; index < 2_100; index++)
+      world.egressIP(`many-${index}`, [`10.0.${2 + (index >> 7)}.${1 + (index % 128)}`]);
+    await world.advance(MINUTE);
+    site.addNode('worker-1');
+    await world.advance(MINUTE);
+    site.setReady('worker-4', false);
+    await world.advance(MINUTE);
+    const [line, ...others] = await site.recent();
+    assert.match(
+      line ?? '',
+      /worker-4 was reported NotReady: at least 2000 addresses moved within/,
+    );
+    assert.deepEqual(others, []);
+    assert.match(
+      await site.history(),
+      /worker-4 was reported NotReady: 2125 addresses moved within/,
+    );
+  });
+});
