@@ -4,7 +4,7 @@ import type { Transition } from '../../core/events/decision.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import type { EgressIP } from '../../core/events/fact.ts';
 import { type Decided, decidedNodes, Departures, isUnassigned } from './harm.ts';
-import { factsBehind } from './order.ts';
+import { factsBehind, lastFactRead } from './order.ts';
 import type { Trigger, Triggers } from './triggers.ts';
 
 export interface HitAddress {
@@ -48,6 +48,8 @@ interface Tracked {
   early?: Departure | undefined;
   decided?: Place;
   inStatus?: Place;
+  /** The sequence of the fact that first showed it there. */
+  statusSequence?: number;
 }
 
 export interface StatusKnowledge {
@@ -78,7 +80,7 @@ export class AddressHits {
     const { event, atMs } = stored;
     const departures = this.#departures.in(event);
     if (event.kind === 'EgressIPDecided') this.#decide(stored, event, departures);
-    if (event.kind === 'EgressIPObserved') this.#observe(event.egressIP, atMs);
+    if (event.kind === 'EgressIPObserved') this.#observe(event.egressIP, stored);
     if (event.kind === 'EgressIPDeleted') this.#removeExcept(event.name, new Set(), atMs);
     if (event.kind === 'WayReported') this.#isShadow = event.mode === 'shadow';
   }
@@ -149,17 +151,20 @@ export class AddressHits {
       ({ cause: 'Other', object: `egressip/${name}`, atMs: leftMs, reason } as const);
     const departure = { trigger, from, leftMs, wasRefused: false, isRequested: false };
     tracked.decided = { node: '', sinceMs: stored.atMs };
-    if (tracked.underWay !== undefined || (elsewhere && !followed)) tracked.early = departure;
+    // If the assigner's clock is ahead, the status that follows its decision seems to precede it.
+    const isEarly = elsewhere && !followed && (tracked.statusSequence ?? 0) <= lastFactRead(stored);
+    if (tracked.underWay !== undefined || isEarly) tracked.early = departure;
     else tracked.underWay = departure;
   }
 
-  #observe({ name, addresses, items }: EgressIP, atMs: number): void {
+  #observe({ name, addresses, items }: EgressIP, { atMs, sequence }: StoredEvent): void {
     const requested = new Set(addresses.map(canonicalAddress));
     this.#removeExcept(name, requested, atMs);
     const byAddress = Map.groupBy(items, ({ egressIP }) => canonicalAddress(egressIP));
     for (const address of requested) {
       const tracked = this.#trackedOf(name, address);
       const node = byAddress.get(address)?.[0]?.node ?? '';
+      if (tracked.inStatus?.node !== node) tracked.statusSequence = sequence;
       tracked.inStatus = placeAfter(tracked.inStatus, node, atMs);
       this.#settle(tracked, tracked.inStatus);
     }
@@ -186,7 +191,7 @@ export class AddressHits {
     // The decision was taken back before the status had changed.
     const hasStayed = to === from && sinceMs < leftMs;
     if (hasStayed && !wasRefused) return;
-    const endMs = Math.max(hasStayed ? (decided?.sinceMs ?? 0) : sinceMs, leftMs, trigger.atMs);
+    const endMs = Math.max(hasStayed ? (decided?.sinceMs ?? 0) : sinceMs, trigger.atMs);
     const state = wasRefused || to === from ? 'Restored' : 'Moved';
     this.#ended.push({ trigger, egressIP, address, from, to, state, leftMs, endMs });
   }

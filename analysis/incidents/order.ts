@@ -28,3 +28,9 @@ export function inCausalOrder(events: readonly StoredEvent[]): readonly StoredEv
 /** Returns the sequences of the facts among its causes. */
 export const factsBehind = ({ causes }: StoredEvent): readonly number[] =>
   causes.filter(({ stream }) => stream === 'watcher').map(({ sequence }) => sequence);
+
+/** Returns the sequence up to which its writer had read the facts, at least. */
+export function lastFactRead(stored: StoredEvent): number {
+  const position = stored.positions?.find(({ stream }) => stream === 'watcher');
+  return Math.max(position?.sequence ?? 0, ...factsBehind(stored));
+}

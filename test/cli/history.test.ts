@@ -61,12 +61,12 @@ describe('sluice history', () => {
     assert.equal(code, 0);
   });
 
-  it('also shows the results of probes for a node', async () => {
+  it('also shows the probes of a node, and the addresses that left it', async () => {
     const { text } = await historyOf(scene, 'node/worker-1');
-    const objects = text.split('\n').map((line) => line.split(/ {2,}/)[2]);
+    const lines = text.split('\n').filter((line) => /^\d\d:/.test(line));
     assert.deepEqual(
-      objects.filter((object) => object !== undefined),
-      ['node/worker-1', 'probe/worker-1', 'probe/worker-1', 'probe/worker-1'],
+      lines.map((line) => line.split(/ {2,}/)[2]),
+      ['node/worker-1', 'probe/worker-1', 'probe/worker-1', 'egressip/prod-web', 'probe/worker-1'],
     );
   });
 

@@ -137,6 +137,17 @@ describe('incidents', () => {
     assertTime((await site.incidents())[0]?.end, movedMs);
   });
 
+  for (const aheadMs of [-5_000, 5_000])
+    it(`the clock of the assigner may be ${aheadMs} ms ahead`, async () => {
+      const world = await begin('a takeover', 'worker-1');
+      await silence();
+      await world.advance(MINUTE);
+      const skewed = world.events.map((stored) =>
+        stored.stream === 'assigner' ? { ...stored, atMs: stored.atMs + aheadMs } : stored,
+      );
+      assert.deepEqual(await site.recent({}, logOf(skewed)), await site.recent());
+    });
+
   it('a wrong selector and its undo are one, and only for that EgressIP', async () => {
     const world = await begin('a takeover', 'worker-1');
     select(world, 'web-1', 'typo', false);

@@ -28,7 +28,8 @@ async function run(
   const [log, screen] = [logOf(events.map(written)), screenAt(nowMs)];
   const filters: string[] = [];
   const read: Answering['read'] = (options, signal) => {
-    if (options.from === 'all') filters.push(options.filter ?? '>');
+    // The reads without a filter are those for the incidents, which have a limit.
+    if (options.from === 'all' && options.filter !== undefined) filters.push(options.filter);
     return log.read(options, signal);
   };
   const ask = { output: 'table', watch: false, headers: true, settings, place: '' } as const;

@@ -95,6 +95,7 @@ describe('sluice status', () => {
 NODES      worker-5 is not ready: 1 address
 HEADROOM   N+1 not met: losing worker-1 leaves 1 address without a node
 CLUSTER    nats://n:4222/sluice: all 3 components running (10:15:12)
+RECENT     the log begins at 10:14:00, so earlier incidents are unknown
 
 EGRESSIP  ADDRESS        NODE      SINCE  STATE
 staging   203.0.113.200  –         11s    NoAvailableNode (1 not ready)

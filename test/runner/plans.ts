@@ -90,7 +90,7 @@ const longSearches: readonly string[] = [
   'services/watcher/{probes,probes-rack,probes-schedule,probes-sweep,probes-table}.test.ts',
   'services/{claims-restore,too-large}.test.ts',
   'cli/laws/{address-history,all-clear-nodes,all-clear-world,one-answer,safe-plans}.test.ts',
-  'cli/{explain-laws,short-reading}.test.ts',
+  'cli/{explain-laws,incident-limits,short-reading}.test.ts',
 ];
 
 /** Each further feature on real servers. */
@@ -134,6 +134,7 @@ const more: Plan = {
   patterns: [
     'simulator/{mutants,fuzz,twins}/**',
     'simulator/{sample,neighbors,other-routers,late-asn}.test.ts',
+    'simulator/{incidents,session-incidents}.test.ts',
     ...longSearches,
     ...endToEnd,
     '{chart,servers/dev,attack,contract}/**',
