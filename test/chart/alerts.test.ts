@@ -160,7 +160,7 @@ describe('the dashboard', function () {
   });
 
   it('shows one series for one fact, whichever pod reports it', async () => {
-    for (const { targets } of JSON.parse(await dashboard('')).panels)
+    for (const { targets = [] } of JSON.parse(await dashboard('')).panels)
       for (const { expr } of targets)
         assert.match(expr, /^(sum|max|min|count|histogram_quantile)\b/);
   });
@@ -169,10 +169,10 @@ describe('the dashboard', function () {
     const promtool = toolAtHand('promtool');
     if (promtool === undefined) return lacks(this, 'promtool is not built (`make tools`)');
     const { panels, annotations } = JSON.parse(await dashboard(''));
-    const queries = panels.flatMap(({ targets }: { targets: { expr: string }[] }) => targets);
+    const queries = panels.flatMap(({ targets = [] }: { targets?: object[] }) => targets);
     const rules = [...queries, ...annotations.list].map(({ expr }: { expr: string }, index) => ({
       record: `query_${index}`,
-      expr: expr.replaceAll('$__rate_interval', '5m').replaceAll('$namespace', 'sluice'),
+      expr: expr.replaceAll(/\$__(rate_)?interval/g, '5m').replaceAll('$namespace', 'sluice'),
     }));
     const folder = temporaryFolder();
     const file = join(folder, 'queries.yaml');

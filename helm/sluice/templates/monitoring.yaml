@@ -86,6 +86,13 @@ metadata:
   labels: {{- include "sluice.monitoringLabels" (dict "root" . "more" .Values.dashboard.labels) | nindent 4 }}
 data:
   {{- $dashboard := .Files.Get "files/dashboard.json" | replace "RUNBOOKS" (.Values.runbookUrl | default "") }}
+  {{- /* A component without a pod has no series, so only the chart knows that it is missing. -1 stands for that. */}}
+  {{- $installed := list }}
+  {{- range $component, $_ := include "sluice.components" . | fromYaml }}
+  {{- $installed = append $installed (printf "label_replace(vector(-1), 'component', '%s', '', '')" $component) }}
+  {{- end }}
+  {{- $dashboard = replace "INSTALLED_COMPONENTS" (join " or " $installed) $dashboard }}
+  {{- $dashboard = replace " or WITHOUT_BGP" (ternary "" " or vector(-1)" (not (empty .Values.bgp.enabled))) $dashboard }}
   {{- if not .Values.runbookUrl }}
   {{- $dashboard = $dashboard | fromJson }}
   {{- range prepend $dashboard.panels $dashboard }}{{ $_ := unset . "links" }}{{ end }}
