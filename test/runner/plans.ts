@@ -39,7 +39,7 @@ const computing: readonly string[] = [
 
 /** These compute too, but with Helm. A first run builds it while the others compute. */
 const rendering: readonly string[] = [
-  'chart/{alerts,olm,post-render,restarts,rights-by-way,sources,template,values}.test.ts',
+  'chart/{alerts,dashboard,olm,post-render,restarts,rights-by-way,sources,template,values}.test.ts',
 ];
 
 /**
