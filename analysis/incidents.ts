@@ -7,6 +7,7 @@ import { type IncidentCause, type Trigger, Triggers } from './incidents/triggers
 import { compareNames } from './status.ts';
 
 export { Departures } from './incidents/harm.ts';
+export { factsBehind } from './incidents/order.ts';
 export type { HitAddress, HitSession, IncidentCause, Trigger };
 
 export interface Incident {

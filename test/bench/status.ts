@@ -84,7 +84,7 @@ async function bench(
         return { name: `${name}, a tenth = 1`, value: times, unit: '', limit: GROWTH };
       });
       await site.move(MOVES);
-      const moved = { ...status, expected: /RECENT .* at least \d+ addresses moved/ };
+      const moved = { ...status, expected: /RECENT .* failed: at least \d+ addresses moved/ };
       const afterMoves = await rowOf(site, moved, `, after ${MOVES} moves`);
       await site.stopAssigner();
       const failed = range(10).map((index) => plain(sees(nodeAt(index, false))));

@@ -27,7 +27,7 @@ describe('incidents with many events', () => {
 
   it('status says "at least" beyond its limit, and history counts all', async () => {
     const { world } = site;
-    for (let index = 0; index < 2_100; index++)
+    for (let index = 0; index < 1_100; index++)
       world.egressIP(`many-${index}`, [`10.0.${2 + (index >> 7)}.${1 + (index % 128)}`]);
     await world.advance(MINUTE);
     site.addNode('worker-1');
@@ -37,12 +37,28 @@ describe('incidents with many events', () => {
     const [line, ...others] = await site.recent();
     assert.match(
       line ?? '',
-      /worker-4 was reported NotReady: at least 2000 addresses moved within/,
+      /worker-4 was reported NotReady: at least 1000 addresses moved within/,
     );
     assert.deepEqual(others, []);
     assert.match(
       await site.history(),
-      /worker-4 was reported NotReady: 2125 addresses moved within/,
+      /worker-4 was reported NotReady: 1125 addresses moved within/,
     );
+  });
+
+  it('a zone of more nodes than status reads one by one is still one', async () => {
+    const { world } = site;
+    const zone = Array.from({ length: 210 }, (_, index) => `zone-${index}`);
+    for (const node of zone) site.addNode(node);
+    await world.advance(MINUTE);
+    for (const index of zone.keys()) world.egressIP(`own-${index}`, [`10.0.2.${index + 1}`]);
+    await world.advance(2 * MINUTE);
+    for (const node of zone) site.setReady(node, false);
+    await world.advance(MINUTE);
+    for (const node of zone) site.setReady(node, true);
+    await world.advance(MINUTE);
+    const [line, ...others] = await site.recent();
+    assert.match(line ?? '', /at least 210 nodes \(.*\) failed: at least 210 addresses moved/);
+    assert.deepEqual(others, []);
   });
 });

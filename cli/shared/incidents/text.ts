@@ -84,7 +84,7 @@ const objectsOf = ({ triggers }: Incident): readonly string[] =>
 function summaryOf(incident: Incident, atLeast: string): string {
   const effects = [...addressEffects(incident), ...sessionEffects(incident)];
   const text = effects.map((effect) => atLeast + effect).join('; ');
-  const cause = causeText(incident);
+  const cause = causeText(incident, atLeast);
   if (cause !== '') return `${cause}: ${text}`;
   const reasons = unique(incident.triggers.flatMap(({ reason }) => reason || []));
   if (reasons[0] === undefined) return text;
@@ -100,14 +100,14 @@ const nodeVerbs: Readonly<Partial<Record<IncidentCause, readonly [string, string
 };
 
 /** '' = the effects say all that is known. */
-function causeText(incident: Incident): string {
+function causeText(incident: Incident, atLeast: string): string {
   const { cause, triggers } = incident;
   const objects = objectsOf(incident);
   const names = objects.map((object) => object.slice(object.indexOf('/') + 1));
   const [first] = triggers;
-  const times = triggers.length > names.length ? ` ${triggers.length} times` : '';
+  const times = triggers.length > names.length ? ` ${atLeast}${triggers.length} times` : '';
   const several = (noun: string, verb: string): string =>
-    `${names.length} ${noun} (${list(names, 2)}) ${verb}${times}`;
+    `${atLeast}${names.length} ${noun} (${list(names, 2)}) ${verb}${times}`;
   if (cause === 'Edit') {
     if (!first.object.startsWith('egressip/')) return `the BGP config was edited${times}`;
     if (names.length > 1) return several('EgressIPs', 'were edited');
