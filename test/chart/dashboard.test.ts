@@ -350,7 +350,8 @@ describe('the dashboard', function () {
       const lines = ['all problems', 'all', 'down'].map(
         (legend) =>
           usual.panels
-            .flatMap(({ targets = [] }) => targets)
+            .filter(({ type }) => type === 'timeseries')
+            .flatMap(({ targets }) => targets)
             .find(({ legendFormat }) => legendFormat === legend) ?? assert.fail(legend),
       );
       const queries = lines.flatMap(({ expr }) => [query(expr, { '{}': 0 }, 59), query(expr, {})]);
