@@ -144,17 +144,21 @@ function alreadyOn(placed: readonly Placement[]): string {
 }
 
 const SERVICE_WIDTH = 9;
+const SEQUENCE_WIDTH: number = 5;
 const TOPIC_WIDTH = 24;
 
 /**
  * `10:14:02.117  assigner   egressip/prod-web         203.0.113.10 placed on worker-3   ← watcher
  * 4812`. The time is UTC; the causes stand by stream and sequence, as `sluice why` finds them.
  */
-export function tailLine(stored: StoredEvent): string {
+export function tailLine(stored: StoredEvent, { isNumbered = false } = {}): string {
   const { kind, name } = topicOf(stored.event);
+  const source = isNumbered
+    ? `${stored.stream} ${stored.sequence}`.padEnd(SERVICE_WIDTH + 1 + SEQUENCE_WIDTH)
+    : stored.stream.padEnd(SERVICE_WIDTH);
   const head = [
     timeOfDay(stored.atMs),
-    stored.stream.padEnd(SERVICE_WIDTH),
+    source,
     `${kind}/${name}`.padEnd(TOPIC_WIDTH),
     stored.summary,
   ].join('  ');

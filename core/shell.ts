@@ -12,3 +12,7 @@ export const lastCommandOf = (text: string): string => LAST_COMMAND.exec(text)?.
 
 /** A full stop after a command would be copied with it. */
 export const withFullStop = (text: string): string => (lastCommandOf(text) ? text : `${text}.`);
+
+/** A spec may list any text as an address. One that would be read as an option is left out. */
+export const whyCommand = (egressIP: string, address: string): string =>
+  `sluice why ${egressIP}${address.startsWith('-') ? '' : ` ${shellWord(address)}`}`;

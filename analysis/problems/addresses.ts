@@ -1,6 +1,7 @@
 /** Addresses that are not where they belong. */
 import type { RefusalReason } from '../../core/events/decision.ts';
 import { count } from '../../core/sentences.ts';
+import { whyCommand } from '../../core/shell.ts';
 import type { EgressIPState } from '../../services/assigner/state/entities.ts';
 import {
   type AddressStatus,
@@ -65,7 +66,7 @@ export function addressProblems(snapshot: Snapshot): readonly Problem[] {
         cause: `${address} of ${name}: ${reason}`,
         sharedCause: reason,
         ...originOf(snapshot, egressIP, address, status),
-        remedy: `see sluice why ${name} ${address}`,
+        remedy: `see ${whyCommand(name, address)}`,
         nodes: [...new Set([status.decided, status.actual])].filter((node) => node !== ''),
         ...(kind.passes && { sinceMs: status.decidedMs }),
       });

@@ -8,7 +8,7 @@ export interface Cause {
   /** The problems that it explains. Empty if `lead` stands alone. */
   readonly effects: readonly Problem[];
   readonly severity: Severity;
-  /** `worker-3 is not ready: 25 addresses`. */
+  /** `worker-3 is not ready; this affects 25 addresses`. */
   readonly summary: string;
 }
 
@@ -30,7 +30,8 @@ export function causesOf(problems: readonly Problem[]): readonly Cause[] {
     if (group.length === 1) return { lead: first, effects: [], severity, summary: first.cause };
     const root = group.find(isRoot);
     const effects = group.filter((problem) => problem !== root).map(asEffect);
-    const summary = `${root?.cause ?? first.sharedCause}: ${countsOf(effects)}${podsOf(effects)}`;
+    const cause = root?.cause ?? first.sharedCause;
+    const summary = `${cause}; this affects ${countsOf(effects)}${podsOf(effects)}`;
     return { lead: root ?? first, effects, severity, summary };
   });
 }

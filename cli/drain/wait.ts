@@ -8,6 +8,7 @@ import { same } from '../../core/json.ts';
 import { EGRESSIPS, NODES } from '../../core/kinds.ts';
 import type { WatchEvent } from '../../core/ports.ts';
 import { count, list, printable } from '../../core/sentences.ts';
+import { whyCommand } from '../../core/shell.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { INTERRUPTED } from '../shared/read.ts';
 import type { Terminal } from '../shared/terminal.ts';
@@ -174,7 +175,7 @@ async function readEnds(
 function obstacleIn({ routers }: Drain, seen: Seen): string {
   const [one] = unmoved(seen);
   if (one !== undefined)
-    return `not moved: ${namesOf(unmoved(seen))}. See: sluice why ${one.egressIP} ${one.address}`;
+    return `not moved: ${namesOf(unmoved(seen))}. See: ${whyCommand(one.egressIP, one.address)}`;
   const end = seen.ends?.find(({ open }) => open.length > 0);
   if (end === undefined)
     return `${routers.obstacle || 'the cluster did not answer'}. See: sluice status`;

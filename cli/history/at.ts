@@ -9,7 +9,7 @@ import { moment } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import type { Readable } from '../shared/read.ts';
 import { table } from '../shared/table.ts';
-import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { type Terminal, writeJson, writeText } from '../shared/terminal.ts';
 import { eventsOf } from '../shared/past-events.ts';
 import { recordOf } from '../tail/record.ts';
 import { why } from '../why/why.ts';
@@ -69,14 +69,14 @@ export async function historyAt(
     terminal.err(`${before}\n`);
     const record = { ...recordAt(ask, atMs, last, '', undefined), unknown: ['state'] };
     if (ask.output === 'json') writeJson(terminal, record, 2);
-    else terminal.out(textOf(`${kind}/${name}`, atMs, last, 'Its state is unknown.\n', []));
+    else writeText(terminal, textOf(`${kind}/${name}`, atMs, last, 'Its state is unknown.\n', []));
     return exit.fine;
   }
   const canExplain = last.some(({ event }) => explained.has(event.kind));
   const because = canExplain ? await whyAt(past, ask, atMs, terminal) : '';
   const hosted = kind === 'node' ? hostedBy(past, ask) : [];
   if (ask.output === 'json') writeJson(terminal, recordAt(ask, atMs, last, because, hosted), 2);
-  else terminal.out(textOf(`${kind}/${name}`, atMs, last, because, hosted));
+  else writeText(terminal, textOf(`${kind}/${name}`, atMs, last, because, hosted));
   return exit.fine;
 }
 
@@ -89,7 +89,7 @@ async function whyAt(
 ): Promise<string> {
   const written: string[] = [];
   const out = (text: string): void => void written.push(text);
-  const then = { ...terminal, out, nowMs: () => atMs, warnings: [] };
+  const then = { ...terminal, out, columns: undefined, nowMs: () => atMs, warnings: [] };
   const { kind, name } = target;
   const ask = { target: `${kind}/${name}`, address: undefined, output, all: false, settings };
   await why(past, { ...ask, isPast: true }, then);

@@ -4,7 +4,7 @@ import { topicOf } from '../../core/events/subject.ts';
 import { printable, timeOfDay } from '../../core/sentences.ts';
 import { exit } from '../shared/failure.ts';
 import { type Readable, readAt, readLatest } from '../shared/read.ts';
-import { paint, type Terminal, writeJson } from '../shared/terminal.ts';
+import { paint, type Terminal, writeJson, writeText } from '../shared/terminal.ts';
 import { byTime, eventsOf } from '../shared/past-events.ts';
 import { lineOf, recordOf as eventRecordOf } from '../tail/record.ts';
 import { type AddressEvidence, addressOnLog } from './address-on-log.ts';
@@ -61,7 +61,7 @@ export async function printEvents(
   let day = '';
   for (const stored of shown) {
     if (ask.output === 'json') writeJson(terminal, recordOf(stored, causes));
-    else terminal.out(linesOf(stored, causes, day, terminal));
+    else writeText(terminal, linesOf(stored, causes, day, terminal));
     day = dayOf(stored.atMs);
   }
   return exit.fine;
@@ -97,7 +97,7 @@ export async function addressHistory(
     const last = shown[index - 1];
     return linesOf(stored, causes, last === undefined ? '' : dayOf(last.atMs), terminal);
   });
-  terminal.out(`${lines.join('')}\n${ownersTable(owners)}`);
+  writeText(terminal, `${lines.join('')}\n${ownersTable(owners)}`);
   return exit.fine;
 }
 
@@ -112,7 +112,7 @@ function addressAt(
   if (output === 'json' && hasAnswer) writeJson(terminal, { at, ...addressRecord(all) }, 2);
   if (all.owners.length === 0) throw noOwner(all, atMs);
   for (const span of all.unknown) terminal.err(`${unknownText(span, atMs)}\n`);
-  if (output === 'text') terminal.out(textAt(all, atMs));
+  if (output === 'text') writeText(terminal, textAt(all, atMs));
   return exit.fine;
 }
 

@@ -4,6 +4,7 @@ import { parseAddress, parseCidr } from '../../core/address.ts';
 import { claimOfKey } from '../../core/events/claims.ts';
 import { textOf } from '../../core/json.ts';
 import { claimsIn, kinds } from '../../core/kinds.ts';
+import { shellWord } from '../../core/shell.ts';
 import { exit, Failure } from './failure.ts';
 
 export interface ObjectName {
@@ -97,7 +98,7 @@ export function nameOf(wanted: keyof typeof titles, text: string): string {
   if (kind === wanted && /^[^/]+$/.test(name)) return name;
   const isExplained =
     (kind !== wanted && explainedKinds.includes(kind)) || addressIn(text) !== undefined;
-  const other = isExplained ? `, or see: sluice why ${text}` : '';
+  const other = isExplained ? `, or see: sluice why ${shellWord(text)}` : '';
   const advice = `Use NAME or ${wanted}/NAME${other}`;
   throw new Failure(exit.usage, `"${text}" is not the name of ${titles[wanted]}`, advice);
 }

@@ -1,7 +1,7 @@
 /** Prints tables in the style of kubectl: upper-case heads, no borders. */
 import { printable } from '../../core/sentences.ts';
-import { lastCommandOf } from '../../core/shell.ts';
 import type { Paint } from './terminal.ts';
+import { lengthOf, wrap } from './wrap.ts';
 
 export interface Style {
   /** The width of the screen: the last column is wrapped to fit. Undefined = never wrap. */
@@ -52,19 +52,3 @@ function linesOf(
   const head = last === 0 ? start : `${before}  ${start}`;
   return [head, ...rest.map((text) => ' '.repeat(indent) + text)];
 }
-
-/** Breaks a text between words; a longer word gets a line of its own. A command is one word. */
-export function wrap(text: string, width: number): readonly string[] {
-  const lines: string[] = [];
-  const command = lastCommandOf(text);
-  const words = text.slice(0, text.length - command.length).split(' ');
-  for (const word of command === '' ? words : words.with(-1, command)) {
-    const line = lines.at(-1);
-    if (line === undefined || lengthOf(line) + 1 + lengthOf(word) > width) lines.push(word);
-    else lines[lines.length - 1] = `${line} ${word}`;
-  }
-  return lines;
-}
-
-/** Code points, not UTF-16 units; names and sentences hold no double-width letters. */
-const lengthOf = (cell: string): number => Array.from(cell).length;

@@ -4,6 +4,7 @@ import type { StoredEvent } from '../../core/events/event.ts';
 import type { OptionSpec } from '../../adapters/command-line.ts';
 import { deceptive, escapeOf } from '../../core/sentences.ts';
 import type { RefusedPods } from '../../core/undefined-request.ts';
+import { fitted } from './wrap.ts';
 
 export interface Terminal {
   readonly out: (text: string) => void;
@@ -81,6 +82,10 @@ export function guarded(terminal: Terminal): Terminal {
   const { out, err } = terminal;
   return { ...terminal, out: (text) => out(safe(text)), err: (text) => err(safe(text)) };
 }
+
+/** Writes whole lines for people. On a screen, long ones break between words. */
+export const writeText = ({ out, columns }: Terminal, text: string): void =>
+  out(fitted(text, columns));
 
 /**
  * Writes a record, or a list of them, as JSON; without `indent` more records follow. Characters

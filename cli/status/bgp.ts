@@ -26,11 +26,11 @@ export function bgpReportOf(snapshot: Snapshot): BgpReport | undefined {
   return config === undefined && routings.length === 0 ? undefined : { config, routings };
 }
 
-/** `Configuring (Applying)`. */
-export function phaseText(status: ResourceStatus): string {
+/** `Ready for 2h (SessionsDown)`. `since` is the age of the phase; the reason may be newer. */
+export function phaseText(status: ResourceStatus, since: string = ''): string {
   const reason = mainCondition(status)?.reason ?? '';
   const phase = status.phase || 'not decided yet';
-  return reason === '' || reason === phase ? phase : `${phase} (${reason})`;
+  return `${phase}${since}${reason === '' || reason === phase ? '' : ` (${reason})`}`;
 }
 
 /** `Ready for 2h, 6 of 6 sessions established; 1 of 2 networks is not Ready`. */
@@ -74,7 +74,7 @@ function configSummary(config: ConfigView, nowMs: number): string {
   const { deleting, sinceMs, other } = config;
   const also = other === undefined ? '' : `; ${configTopic(other)}/cluster is ${phaseText(other)}`;
   const since = sinceMs === 0 ? '' : ` for ${age(nowMs - sinceMs)}`;
-  const phase = `${deleting ? 'Deleting, ' : ''}${phaseText(config)}${since}`;
+  const phase = `${deleting ? 'Deleting, ' : ''}${phaseText(config, since)}`;
   const held = mainCondition(config);
   const by = held?.reason === OTHER_OPERATOR ? `; ${held.message}` : '';
   return `${phase}, ${sessionCount(config)}${also}${by}`;

@@ -95,7 +95,7 @@ function componentTable({ components }: Report, wide: boolean, nowMs: number): s
     one.pending === undefined ? NONE : group(one.pending),
     ...(wide ? [one.copies.map(copyText).join(', ') || NONE] : []),
   ]);
-  return table(wide ? [...heads, 'COPIES'] : heads, rows);
+  return table(wide ? [...heads, 'REPLICAS'] : heads, rows);
 }
 
 const copyText = ({ name, version, leads }: CopyStatus): string =>

@@ -13,8 +13,9 @@ const colours: Readonly<Record<ServiceName, Paint>> = {
   publisher: paint.yellow,
 };
 
+/** A screen shows the event's number, to which the arrows of other lines point. */
 export function lineOf(stored: StoredEvent, terminal: Terminal): string {
-  const line = printable(tailLine(stored));
+  const line = printable(tailLine(stored, { isNumbered: terminal.columns !== undefined }));
   return terminal.colours ? coloured(line, stored) : line;
 }
 

@@ -3,7 +3,7 @@ import type { Read } from '../../adapters/nats/history-reader.ts';
 import { serviceNames as order } from '../../core/events/event.ts';
 import { eventsOf } from '../shared/past-events.ts';
 import { firstOf, type Readable, readToEnd } from '../shared/read.ts';
-import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { type Terminal, writeJson, writeText } from '../shared/terminal.ts';
 import { AddressEvents } from './address.ts';
 import { type Filter, passes, streamsOf, subjectFilter } from './filter.ts';
 import { Gaps } from './gaps.ts';
@@ -53,7 +53,7 @@ export async function printerOf(
   return (read) => {
     if (!passes(ask.filter, read, addresses?.passes(read))) return false;
     if (ask.output === 'json') writeJson(terminal, recordOf(read));
-    else terminal.out(`${lineOf(read, terminal)}\n`);
+    else writeText(terminal, `${lineOf(read, terminal)}\n`);
     return true;
   };
 }

@@ -6,7 +6,7 @@ import { printable } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { type Readable, readLatest } from '../shared/read.ts';
 import { table } from '../shared/table.ts';
-import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { type Terminal, writeJson, writeText } from '../shared/terminal.ts';
 import type { WhyAsk } from './question.ts';
 
 const NEXT_STEP = 'check that the neighbors accept the routes, and on a cloud its route tables';
@@ -32,9 +32,9 @@ export async function whyAdvertisements(
     writeJson(terminal, { kind: 'routeadvertisements', name, summary, links, advice }, 2);
   else {
     const rows = links.map(({ link, state, detail }) => [link, state, detail]);
-    const details = table(['LINK', 'STATE', 'DETAIL'], rows, { width: terminal.columns });
+    const details = table(['LINK', 'STATE', 'DETAIL'], rows);
     const steps = advice.map((step) => `What to do: ${printable(step)}.\n`).join('');
-    terminal.out(`${printable(summary)}.\n\n${details}\n${steps}`);
+    writeText(terminal, `${printable(summary)}.\n\n${details}\n${steps}`);
   }
   return broken === undefined ? exit.fine : exit.notFine;
 }

@@ -27,7 +27,7 @@ import { parseObjectName } from '../shared/object-name.ts';
 import { readSnapshot } from '../shared/read-snapshot.ts';
 import type { Readable } from '../shared/read.ts';
 import { table } from '../shared/table.ts';
-import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { type Terminal, writeJson, writeText } from '../shared/terminal.ts';
 import { age } from '../shared/time.ts';
 import { configText, phaseText } from '../status/bgp.ts';
 import { causesOf, type Link, MAX_CAUSES } from './causes.ts';
@@ -68,7 +68,7 @@ export async function whyBgp(
   const problems = aboutObject(problemsOf(snapshot, terminal.nowMs(), terminal), `${kind}/${name}`);
   const advice = [...adviceFor(view, snapshot), ...furtherAdvice(view, problems)];
   if (output === 'json') writeJson(terminal, { kind, ...view, advice }, 2);
-  else terminal.out(textOf(target, view, advice, causes ?? [], terminal));
+  else writeText(terminal, textOf(target, view, advice, causes ?? [], terminal));
   return isWell(problems) ? exit.fine : exit.notFine;
 }
 
@@ -121,7 +121,7 @@ function textOf(
   const message = mainCondition(view)?.message;
   const because = message ? `: ${printable(message)}` : '';
   return [
-    `${withFullStop(`${kind}/${name} is ${phaseText(view)}${since}${because}`)}\n${about}`,
+    `${withFullStop(`${kind}/${name} is ${phaseText(view, since)}${because}`)}\n${about}`,
     conditionTable(view.conditions),
     advice.length === 0 ? '' : `What to do: ${advice.join('\n  ')}\n`,
     causes.length === 0 ? '' : `Because of:\n${causesTable(causes, nowMs)}`,

@@ -80,6 +80,14 @@ export function triggerText({ event, summary }: StoredEvent): string {
   return kind === 'probe' ? `${name}: ${summary}` : `its ${summary}`;
 }
 
+/** Follows the name of the node that an address has left. */
+export function departureText(trigger: StoredEvent): string {
+  const { event } = trigger;
+  return event.kind === 'ReachabilityObserved' && !event.reachable
+    ? `, which became unreachable (${event.because})`
+    : `: ${triggerText(trigger)}`;
+}
+
 const keyOf = ({ stream, sequence }: Cause): string => `${stream} ${sequence}`;
 
 function isNew(seen: Set<string>, cause: Cause): boolean {

@@ -19,7 +19,7 @@ import { exit, Failure } from '../shared/failure.ts';
 import { addressIn, type ObjectName } from '../shared/object-name.ts';
 import { readSnapshot } from '../shared/read-snapshot.ts';
 import type { Readable } from '../shared/read.ts';
-import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { type Terminal, writeJson, writeText } from '../shared/terminal.ts';
 import { conditionTable } from './bgp.ts';
 import { causesOf, MAX_CAUSES } from './causes.ts';
 import type { Listed, WhyAsk } from './question.ts';
@@ -72,7 +72,7 @@ export async function whyClaim(
       conditions.length > 0 && conditionTable(conditions),
       causes?.length && `Because of:\n${causesTable(causes, terminal.nowMs())}`,
     ];
-    terminal.out(parts.filter(Boolean).join('\n'));
+    writeText(terminal, parts.filter(Boolean).join('\n'));
   }
   return ready ? exit.fine : exit.notFine;
 }

@@ -40,7 +40,7 @@ import { namespaceAdvice } from '../shared/direct/advice.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { readExcerpt } from '../shared/read-snapshot.ts';
 import { type Readable, readLatest, readToEnd } from '../shared/read.ts';
-import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { type Terminal, writeJson, writeText } from '../shared/terminal.ts';
 import { closingOf } from './closing.ts';
 import { type NamespaceAnswer, recordOf, type Serving, textOf } from './namespace-text.ts';
 import type { Pod } from './pod.ts';
@@ -64,7 +64,7 @@ export async function whyNamespace(
   const { knowsProbes, ...answer } = await answerOf(log, name, ask, terminal);
   const certain = { ...answer, fine: answer.fine && knowsProbes };
   if (ask.output === 'json') writeJson(terminal, recordOf(certain, terminal.nowMs()), 2);
-  else terminal.out(textOf(answer, ask.all, terminal.nowMs()));
+  else writeText(terminal, textOf(answer, ask.all, terminal.nowMs()));
   return answer.fine ? exit.fine : exit.notFine;
 }
 

@@ -16,7 +16,7 @@ import { parseObjectName } from '../shared/object-name.ts';
 import { readAboutNodes } from '../shared/read-snapshot.ts';
 import { type Readable, readToEnd } from '../shared/read.ts';
 import { table } from '../shared/table.ts';
-import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { type Terminal, writeJson, writeText } from '../shared/terminal.ts';
 import { age } from '../shared/time.ts';
 import { closingOf, closingText } from './closing.ts';
 import { type NodeHistory, nodeHistoryOf } from './node-history.ts';
@@ -76,7 +76,7 @@ export async function whyNode(
     isFine && !isPast ? nextStepsOf(snapshot, scope) : undefined,
   );
   if (output === 'json') writeJson(terminal, { ...answer, ...closing }, 2);
-  else terminal.out(textOf(answer, all, terminal) + closingText(closing, all));
+  else writeText(terminal, textOf(answer, all, terminal) + closingText(closing, all));
   return isFine ? exit.fine : exit.notFine;
 }
 
@@ -99,7 +99,6 @@ async function latestEvents(
 function textOf(answer: Answer, all: boolean, terminal: Terminal): string {
   const { node, addresses, sessions, events } = answer;
   const nowMs = terminal.nowMs();
-  const { columns: width } = terminal;
   const counted = sessions.some(({ isUnknown }) => isUnknown)
     ? 'sessions not reported'
     : `${sessionsText(answer)} sessions established`;
@@ -120,7 +119,7 @@ function textOf(answer: Answer, all: boolean, terminal: Terminal): string {
     nodeIncidentsText(answer.incidents, all, terminal),
     past.length === 0
       ? ''
-      : `Latest events (all: sluice history node/${node}):\n${table(undefined, past, { width })}`,
+      : `Latest events (all: sluice history node/${node}):\n${table(undefined, past)}`,
   ]
     .filter((part) => part !== '')
     .join('\n');
@@ -145,7 +144,8 @@ function headOf(answer: Answer, nowMs: number): string {
   const sinceMs = history.notReadyMs ?? history.unreachableMs;
   const since = sinceMs === undefined ? '' : ` since ${moment(sinceMs, nowMs)}`;
   const ago = sinceMs === undefined ? '' : ` (${age(nowMs - sinceMs)})`;
-  const has = `${loadText(answer)} ${addresses.length === 1 ? 'address' : 'addresses'}`;
+  const load = loadText(answer);
+  const has = `${load === '0' ? 'no' : load} ${addresses.length === 1 ? 'address' : 'addresses'}`;
   if (problem !== '') {
     const left = addresses.length === 0 ? '' : ` It still has ${has}.`;
     return `${node} cannot host addresses${since}${ago}: it ${problem}.${left}`;

@@ -14,7 +14,7 @@ import type { Snapshot } from '../../analysis/snapshot.ts';
 import type { Namespace } from '../../core/events/selection.ts';
 import { list, printable } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
-import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { type Terminal, writeJson, writeText } from '../shared/terminal.ts';
 import { closingOf, closingText, findingLine, paragraph } from './closing.ts';
 import type { Pod } from './pod.ts';
 import type { WhyAsk } from './question.ts';
@@ -58,7 +58,7 @@ export function whyRoutedAddress(
     writeJson(terminal, records, 2);
   } else {
     const details = all.map((routed) => paragraph(routedLines(routed, ask.all))).join('');
-    terminal.out(`${printable(summary)}\n${details}${closingText(closing, ask.all)}`);
+    writeText(terminal, `${printable(summary)}\n${details}${closingText(closing, ask.all)}`);
   }
   if (!isFine) return exit.notFine;
   const isKnown = all.every((routed) => routed.routes !== undefined && routed.sessionsReported);

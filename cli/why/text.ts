@@ -13,7 +13,7 @@ import { topicOf } from '../../core/events/subject.ts';
 import { BUILT_IN, count, moment, NONE, printable, timeOfDay } from '../../core/sentences.ts';
 import { table } from '../shared/table.ts';
 import { age } from '../shared/time.ts';
-import { isAbout, type Link, triggerOf, triggerText } from './causes.ts';
+import { departureText, isAbout, type Link, triggerOf, triggerText } from './causes.ts';
 import type { NodeHistory } from './node-history.ts';
 
 export interface Answer extends Explanation {
@@ -73,7 +73,7 @@ export function headOf(answer: Answer, nowMs: number, withAge = true): string {
   if (doubt) return `${address} of ${egressIP} was last seen on ${actual}, but ${doubt}.${label}`;
   const before = assignment?.previous ? `, before on ${assignment.previous}` : '';
   const trigger = before === '' ? undefined : triggerOf(causes, assignment?.previous ?? '');
-  const event = trigger === undefined ? '' : `: ${triggerText(trigger)}`;
+  const event = trigger === undefined ? '' : departureText(trigger);
   const where = `${address} of ${egressIP} is on ${state.placement.node}${since}`;
   const choice = answer.choice === undefined ? '' : ` ${choiceText(answer.choice)}`;
   const chooser = answer.chosenBy === BUILT_IN ? ` ${BUILT_IN} chose this node.` : '';

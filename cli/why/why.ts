@@ -18,7 +18,7 @@ import { exit } from '../shared/failure.ts';
 import { addressIn, parseObjectName } from '../shared/object-name.ts';
 import { readSnapshot } from '../shared/read-snapshot.ts';
 import { type Readable, readLatest, readToEnd } from '../shared/read.ts';
-import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { type Terminal, writeJson, writeText } from '../shared/terminal.ts';
 import { whyAdvertisements } from './advertisements.ts';
 import { bgpTargetOf, whyBgp } from './bgp.ts';
 import { causesOf, type Link, MAX_CAUSES } from './causes.ts';
@@ -107,7 +107,7 @@ async function whyEgressIP(log: Readable, ask: WhyAsk, terminal: Terminal): Prom
     [...selections].map(([name, fields]) => selectionText(name, fields)).join('') +
     closingText(closing, ask.all);
   if (ask.output === 'json') writeJson(terminal, answers.map(record), 2);
-  else terminal.out(`${textsOf(answers, questions, ask.all, terminal.nowMs())}${end}`);
+  else writeText(terminal, `${textsOf(answers, questions, ask.all, terminal.nowMs())}${end}`);
   return areFine ? exit.fine : exit.notFine;
 }
 

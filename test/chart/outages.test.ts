@@ -107,7 +107,7 @@ describe('the alerts of an installation', () => {
     for (const object of [networkOperator, routerIn('a'), config(['a'])])
       await site.api.apply(object);
     const zone = 'us-east-1a bgp_router_subnet=1';
-    const summary = `Zone ${zone} has no BGP session`;
+    const summary = `Peer group ${zone} has no BGP session`;
     const alert = `SluiceZoneWithoutSession sluice critical ${zone}: ${summary}`;
     await assertFiring([alert], { only, seconds: 0 });
     const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';

@@ -100,10 +100,10 @@ describe('the command line in assist', () => {
     assert.equal(JSON.parse((await statusNow('json')).text).chosenBy, 'OVN-Kubernetes');
     assert.match(
       (await whyNow('web')).text,
-      /^10.0.1.1 of web is on b .*, before on a: a: .*unreachable\. OVN-Kubernetes chose this node/,
+      /^10.0.1.1 of web is on b .*, before on a, which became unreachable \(.*\)\. OVN-Kubernetes chose this node/,
     );
     assert.match((await whyNow('node/a')).text, removed);
-    assert.match((await past('web')).text, /a → b: a is unreachable.*chosen by OVN-Kubernetes/);
+    assert.match((await past('web')).text, /a → b: a is unreachable.*; OVN-Kubernetes chose/);
     assert.match((await past('node/a')).text, /loses the label .*[^]*publisher .* removed the/);
     const { nodes, egressIPs } = new EgressMap(settings, world.events).changes();
     assert.match(nodes.find(({ name }) => name === 'a')?.label?.text ?? '', removed);

@@ -166,7 +166,7 @@ describe('a typo in routerNodeSelector', () => {
   it('is shown by sluice status, which exits with 1', async () => {
     const { code, text } = await show(await typo());
     assert.equal(code, 1);
-    assert.match(text, /^BGP +Degraded \(NoRouterNodes\) .* 4 of 4 sessions established, /m);
+    assert.match(text, /^BGP +Degraded for \w+ \(NoRouterNodes\), 4 of 4 sessions established, /m);
   });
 
   it('is explained by sluice why, with the label that is missing', async () => {
@@ -196,7 +196,7 @@ describe('sluice why cudnbgprouting/NAME', () => {
     await made.rest();
     const { code, text } = await explain(made, 'cudnbgprouting/twin');
     assert.equal(code, 1);
-    assert.match(text, /^cudnbgprouting\/twin is Degraded \(DuplicateNetwork\) for 90s: network /m);
+    assert.match(text, /^cudnbgprouting\/twin is Degraded for 90s \(DuplicateNetwork\): network /m);
     assert.match(text, /cluster-udn-prod, in app1, owned by CUDNBgpRouting prod\.$/m);
     assert.match(text, /^CUDNCreated +False +DuplicateNetwork +network "prod" already belongs to/m);
     assert.match(text, /^What to do: Delete one of the two/m);

@@ -92,7 +92,7 @@ describe('sluice status', () => {
     assert.equal(
       text,
       `ADDRESSES  1 of 2 on their nodes, 1 without a node
-NODES      worker-5 is not ready: 1 address
+NODES      worker-5 is not ready; this affects 1 address
 HEADROOM   N+1 not met: losing worker-1 leaves 1 address without a node
 CLUSTER    nats://n:4222/sluice: all 3 components running (10:15:12)
 RECENT     the log begins at 10:14:00, so earlier incidents are unknown

@@ -278,8 +278,8 @@
   severity: critical
   summary: "BGP sessions will be closed within ten minutes ({{ $value }})"
   description: >-
-    A label or selector was changed, and a zone has no router node left. Correct it if this was
-    not intended.
+    A label or selector was changed, and a peer group has no router node left. Correct it if this
+    was not intended.
 - alert: SluiceZoneWithoutSession
   expr: >-
     max by (namespace, zone) (sluice_bgp_sessions_desired{SCOPE}) > 0
@@ -287,8 +287,8 @@
     unless min by (namespace, zone) (sluice_bgp_zone_excused{SCOPE}) == 1
   for: 2m
   severity: critical
-  summary: "Zone {{ $labels.zone }} has no BGP session"
-  description: Routed pod networks cannot be reached through the nodes of this zone.
+  summary: "Peer group {{ $labels.zone }} has no BGP session"
+  description: Routed pod networks cannot be reached through the nodes of this peer group.
 - alert: SluiceSessionsMissing
   expr: >-
     max by (namespace, zone) (sluice_bgp_sessions_desired{SCOPE})
@@ -296,7 +296,7 @@
     or min by (namespace, zone) (sluice_bgp_zone_excused{SCOPE}) == 1
   for: 15m
   severity: warning
-  summary: "Some BGP sessions of zone {{ $labels.zone }} are down"
+  summary: "Some BGP sessions of peer group {{ $labels.zone }} are down"
   description: The networks can still be reached. The next failure may cut them off.
 - alert: SluiceRoutingDegraded
   expr: >-

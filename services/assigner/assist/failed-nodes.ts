@@ -37,7 +37,8 @@ export class FailedNodes {
     if (!node.ready) {
       // The built-in controller avoids this node by itself, but it knows nothing of drains.
       const staysOff = node.draining && !hasLabel(node);
-      return staysOff ? removal(because, '') : restoration(node, because);
+      const avoided = `${because}, so ${BUILT_IN} avoids it even with the label`;
+      return staysOff ? removal(because, '') : restoration(node, avoided);
     }
     if (node.condition !== 'unreachable' && !isHeld(node))
       return node.condition === 'not answering' ? decidedOn(node) : restoration(node, because);

@@ -62,7 +62,7 @@ function leave(state: State, egressIP: EgressIPState, address: string, from: str
   const drained = drainReason && `${from} is drained: ${describeDrain(drainReason)}`;
   const because = whyNotKept(state, egressIP, address) ?? drained;
   if (because !== '') state.addCause(egressIP, label.cause);
-  evict(state, egressIP, address, because || `${BUILT_IN} took it from there`);
+  evict(state, egressIP, address, because || `Sluice sees no cause for this step of ${BUILT_IN}`);
 }
 
 /** An address that two statuses have stays with the EgressIP that had it first. */

@@ -183,5 +183,6 @@ export function describeProblems(before: Decided | undefined, now: Decided): rea
   const wereAnnotations = solved.every(
     (_, index) => before?.problemReasons?.[index] === 'InvalidAnnotation',
   );
-  return [wereAnnotations ? 'all annotations are valid again' : 'all problems are solved'];
+  if (wereAnnotations) return ['all annotations are valid again'];
+  return [`no longer a problem: ${brief(solved, 2)}`];
 }

@@ -35,7 +35,7 @@ export function describeDecision(
     else if (egressIP.adopted?.get(address) === node) lines.push(sentences.adopted(address, node));
     else if (before.get(address) !== node) lines.push(sentences.placed(address, node));
   }
-  if (next.followed === true && lines.length > 0) lines[0] += ` (chosen by ${BUILT_IN})`;
+  if (next.followed === true && lines.length > 0) lines[0] += `; ${BUILT_IN} chose the node`;
   for (const [address, eviction] of egressIP.evictions)
     if (!egressIP.requested.has(address))
       lines.push(sentences.released(address, eviction.from, eviction.because));

@@ -90,7 +90,10 @@ function resourceDecision(
 
 function summaryOf(decision: ResourceDecision): string {
   const problem = mainProblemOf(decision);
-  return `${decision.phase}${problem === undefined ? '' : `: ${problem.message}`}`;
+  const { phase, conditions } = decision;
+  if (problem !== undefined) return `${phase}: ${problem.message}`;
+  const sessions = conditions.find(({ type }) => type === 'SessionsEstablished');
+  return sessions?.status === 'False' ? `${phase}, but ${sessions.message}` : phase;
 }
 
 function ifChanged(

@@ -82,7 +82,11 @@ function annotationChanges(before: Labels, now: Labels): string[] {
   const keys = [...new Set([...Object.keys(before), ...Object.keys(now)])];
   return keys
     .filter((key) => before[key] !== now[key])
-    .map((key) => `${key} ${newValue(now[key])}`);
+    .map((key) =>
+      before[key] === undefined && now[key] === ''
+        ? `got annotation ${key}`
+        : `${key} ${newValue(now[key])}`,
+    );
 }
 
 /** What is new or has another value. */

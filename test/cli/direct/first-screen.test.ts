@@ -20,16 +20,19 @@ describe('the first screen of status', () => {
 
   it('shows each cause once', async () => {
     const text = await said(awsObjects(true), 'status');
-    assert.ok(text.includes(`${DEAD_NODE} is not ready: 25 addresses\n`), text);
+    assert.ok(text.includes(`${DEAD_NODE} is not ready; this affects 25 addresses\n`), text);
     assert.equal(text.match(/NodeDown/g)?.length, 1);
-    assert.match(text, /BGP is not established in eu-west-1c: 2 BGP sessions/);
+    assert.match(text, /BGP is not established in eu-west-1c; this affects 2 BGP sessions/);
     assert.match(text, /^typo .*InvalidAddress\nvpn .*NoNetwork.*\n24 more addresses/m);
   });
 
   it('groups addresses that are refused for the same reason', async () => {
     const outside = [1, 2].map((last) => egressIP(`vpn-${last}`, { [`10.9.0.${last}`]: '' }));
     const objects = [...few, ...outside];
-    assert.match(await said(objects, 'status'), /^ADDRESSES +outside the .*: 2 addresses/m);
+    assert.match(
+      await said(objects, 'status'),
+      /^ADDRESSES +outside the .*; this affects 2 addresses/m,
+    );
     assert.match(await said(objects, 'why vpn-1'), /Choose an address in a network of/);
   });
 

@@ -105,6 +105,9 @@ describe('an alarm about the rules of OVN', () => {
     const lines = (await statusOf(objects, [stale])).match(/^NODES .*/gm) ?? [];
     assert.equal(lines.length, 2, lines.join('\n'));
     for (const line of lines)
-      assert.match(line, /n1 .*: 100 EgressIPs, for shop\/p0, .* 95 more.*ovn-nbctl.*restart/);
+      assert.match(
+        line,
+        /n1 .* affects 100 EgressIPs, for shop\/p0, .* 95 more.*ovn-nbctl.*restart/,
+      );
   });
 });

@@ -75,7 +75,7 @@ describe('the map of a dump with 300 EgressIPs', () => {
     if (!hasBrowser()) return lacks(this, 'Chromium is not installed');
     await visit(true, async (page) => {
       await assertFirstScreen(page, 'broken', [
-        'ip-10-0-16-12 is not ready: 25 addresses',
+        'ip-10-0-16-12 is not ready; this affects 25 addresses',
         'not ready, 25 addresses',
         'not a valid IP address',
         'outside the networks',

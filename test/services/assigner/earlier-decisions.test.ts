@@ -69,14 +69,14 @@ describe('the problems of an EgressIP', () => {
   });
 
   for (const [problemReasons, summary] of [
-    [['InvalidAnnotation'], 'all annotations are valid again'],
-    [[], 'all problems are solved'],
+    [['InvalidAnnotation'], /^all annotations are valid again$/],
+    [[], /^no longer a problem: .*rebalance.*fast/],
   ] as const)
     it(`with ${problemReasons.length} stored reasons are not reported again, and end`, () => {
       const bench = new Bench();
       bench.observe([seen(node('a', 1)), egressIP('x', [ADDRESS], invalid)]);
       assert.deepEqual(restartWith(bench, { problemReasons }), []);
       bench.observe([egressIP('x', [ADDRESS])]);
-      assert.equal(bench.sentences.at(-1), summary);
+      assert.match(bench.sentences.at(-1) ?? '', summary);
     });
 });

@@ -48,7 +48,7 @@ describe('a change on the log', () => {
 
   it('calls an annotation without a value empty', () => {
     const key = 'sluice.dev/removed-egress-assignable';
-    assert.equal(sentence(node(), {}, { annotations: { [key]: '' } }), `${key} is empty`);
+    assert.equal(sentence(node(), {}, { annotations: { [key]: '' } }), `got annotation ${key}`);
   });
 
   it('names who edited a selector', () => {
