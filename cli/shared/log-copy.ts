@@ -9,10 +9,16 @@ export const MOST_EVENTS = 200_000;
 export class LogCopy {
   #events: Read[] = [];
   readonly #known = new Set<string>();
+  #forgottenMs = 0;
 
   /** In the order of time. */
   get events(): readonly Read[] {
     return this.#events;
+  }
+
+  /** Of the time until then, it has kept only the last event of each subject; 0 = it has all. */
+  get forgottenMs(): number {
+    return this.#forgottenMs;
   }
 
   /** Returns false for an event that it has. */
@@ -70,6 +76,7 @@ export class LogCopy {
   /** Drops the older half, except what was the last event of its subject by then. */
   #forget(): void {
     const half = this.#events.length >> 1;
+    this.#forgottenMs = this.#events[half - 1]?.atMs ?? 0;
     this.#events = [...lastOfEach(this.#events.slice(0, half)), ...this.#events.slice(half)];
     this.#known.clear();
     for (const read of this.#events) this.#known.add(keyOf(read));

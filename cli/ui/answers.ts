@@ -1,14 +1,13 @@
 /** The questions that the server answers with JSON; the rules are those of the commands. */
 import { topicOf } from '../../core/events/subject.ts';
-import { incidentsOf } from '../../analysis/incidents.ts';
 import type { Moment } from '../../analysis/timeline.ts';
 import { history } from '../history/history.ts';
 import { targetOf } from '../history/target.ts';
 import { plan } from '../plan/plan.ts';
 import { exit, Failure } from '../shared/failure.ts';
-import { incidentRecords } from '../shared/incidents/text.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { why } from '../why/why.ts';
+import { incidentsUntil } from './incidents.ts';
 import type { Live } from './live.ts';
 import { findNamespaces } from './namespaces.ts';
 import { viewAt } from './replay.ts';
@@ -43,12 +42,14 @@ export const answers: Readonly<Record<string, Answer>> = {
       return plan(log, ask, terminal);
     }),
   '/api/history': async (live, query, signal) => {
-    const lines = await printed(live, query, signal, (log, terminal) => {
-      const target = targetOf(query.get('object') ?? '');
+    const target = targetOf(query.get('object') ?? '');
+    const text = await printed(live, query, signal, (log, terminal) => {
       const ask = { target, sinceMs: undefined, atMs: undefined, output: 'json' } as const;
       return history(log, { ...ask, settings: live.settings }, terminal);
     });
-    return `[${lines.trimEnd().split('\n').slice(-MOST_EVENTS).join(',')}]`;
+    const lines = text.trimEnd().split('\n');
+    const kept = target.kind === 'node' ? lastOfNode(lines) : lines.slice(-MOST_EVENTS);
+    return `[${kept.join(',')}]`;
   },
 };
 
@@ -71,8 +72,16 @@ async function printed(
 
 const MOST_SPANS = 600;
 const MOST_EVENTS = 200;
-const MAX_INCIDENTS: number = 50;
 const HOUR_MS = 3_600_000;
+
+/** The decisions that took addresses from a node get the room that its own events leave. */
+function lastOfNode(lines: readonly string[]): readonly string[] {
+  const { own = [], departures = [] } = Object.groupBy(lines, (line) =>
+    (JSON.parse(line) as { object: string }).object.startsWith('egressip/') ? 'departures' : 'own',
+  );
+  const kept = new Set([...departures, ...own].slice(-MOST_EVENTS));
+  return lines.filter((line) => kept.has(line));
+}
 
 function timelineOf(live: Live, query: URLSearchParams): TimelineAnswer {
   const { moments } = live.timeline;
@@ -101,9 +110,12 @@ function timelineOf(live: Live, query: URLSearchParams): TimelineAnswer {
     });
   }
   const events = until.slice(-MOST_EVENTS).toReversed().map(eventOf);
-  const newest = incidentsOf(live.copy.until(toMs)).slice(-MAX_INCIDENTS);
-  const incidents = incidentRecords({ incidents: newest, readSinceMs: 0 }).toReversed();
-  return { firstMs: live.copy.events[0]?.atMs ?? toMs, fromMs, toMs, spans, events, incidents };
+  const firstMs = live.copy.events[0]?.atMs ?? toMs;
+  const incidents =
+    query.get('incidents') === 'false'
+      ? { incidents: [], moreIncidents: 0 }
+      : incidentsUntil(live, toMs, query.get('node') || undefined);
+  return { firstMs, fromMs, toMs, spans, events, ...incidents };
 }
 
 function eventOf({ stored, effect }: Moment): TimelineAnswer['events'][number] {

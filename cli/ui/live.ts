@@ -6,6 +6,7 @@ import { sleep } from '../../adapters/clock.ts';
 import type { Read } from '../../adapters/nats/history-reader.ts';
 import { serviceNames } from '../../core/events/event.ts';
 import { StaleWriter } from '../../core/ports.ts';
+import { beginningOf } from '../history/beginning.ts';
 import {
   type Answering,
   type Components,
@@ -41,6 +42,7 @@ export class Live {
   readonly #terminal: Pick<Terminal, 'nowMs' | 'signal'>;
   readonly #listeners = new Set<Listener>();
   #copy = new LogCopy();
+  #loadedSinceMs = Infinity;
   #timeline = new Timeline();
   #view: View;
   #components: ComponentsUpdate = { all: [], warnings: [] };
@@ -59,6 +61,11 @@ export class Live {
 
   get copy(): LogCopy {
     return this.#copy;
+  }
+
+  /** The copy has every event from then on. Infinity = the map has no past. */
+  get completeSinceMs(): number {
+    return Math.max(this.#loadedSinceMs, this.#copy.forgottenMs);
   }
 
   get timeline(): Timeline {
@@ -105,6 +112,11 @@ export class Live {
     const sinceMs = Math.max(0, this.nowMs - this.#options.pastMs);
     const history = { streams: ['history'], from: 'all', sinceMs } as const;
     for await (const read of readToEnd(this.#log, history, signal)) reads.push(read);
+    if (this.#log.direct === undefined) {
+      const { atMs: beginMs } = await beginningOf(this.#log, signal);
+      // A log that has no fact yet begins while the map follows it.
+      this.#loadedSinceMs = Math.max(sinceMs, Math.min(beginMs, this.nowMs));
+    }
     this.#copy = new LogCopy();
     this.#copy.load(reads);
     this.#readCopy(await this.#askedHealth());

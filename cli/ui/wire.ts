@@ -4,7 +4,7 @@ import type { Problem, ProblemRecord } from '../../analysis/problems.ts';
 import type { IncidentRecord } from '../shared/incidents/text.ts';
 import type { BgpReport } from '../status/bgp.ts';
 
-export type { BgpReport, IncidentRecord, MapAddress, MapEgressIP, MapNode };
+export type { BgpReport, MapAddress, MapEgressIP, MapNode };
 
 /** The state at `atMs`, or what has changed since the last update. All times are since 1970. */
 export interface Update extends MapChanges {
@@ -80,7 +80,22 @@ export interface TimelineEvent {
   readonly effect: 'worse' | 'better' | 'moved' | 'changed';
 }
 
-export interface TimelineAnswer {
+/** Its lists have a limit. Addresses and sessions that are still hit come first, then the newest. */
+export interface MapIncident extends IncidentRecord {
+  /** How many entries the limit has left out. */
+  readonly moreAddresses: number;
+  readonly moreSessions: number;
+}
+
+export interface TimelineIncidents {
+  /** As they stood at `toMs`, the newest first. The limit leaves out ended ones first. */
+  readonly incidents: readonly MapIncident[];
+  readonly moreIncidents: number;
+  /** Incidents without a change since then are missing. Absent = all until `toMs` are unknown. */
+  readonly incidentsSinceMs?: number;
+}
+
+export interface TimelineAnswer extends TimelineIncidents {
   /** The log goes back to here. */
   readonly firstMs: number;
   readonly fromMs: number;
@@ -89,6 +104,4 @@ export interface TimelineAnswer {
   readonly spans: readonly Span[];
   /** The last ones until `toMs`, the newest first. */
   readonly events: readonly TimelineEvent[];
-  /** The last ones as they stood at `toMs`, the newest first. */
-  readonly incidents: readonly IncidentRecord[];
 }

@@ -36,7 +36,7 @@ export async function benchUi(): Promise<readonly Row[]> {
     await page.goto(url);
     await page.locator('.cell').first().waitFor();
     const opened = performance.now() - started;
-    await page.locator('.worse').first().waitFor();
+    await page.locator('.incident').first().waitFor();
     const { rate, longest } = (await page.evaluate(scroll)) as { rate: number; longest: number };
     return [
       { name: 'map of 5000 nodes: until it is shown', value: opened, unit: 'ms' },

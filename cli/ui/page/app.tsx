@@ -2,6 +2,8 @@
 import { useAnswer, useCluster } from './data/cluster.ts';
 import { isSnapshot, type Model } from './data/model.ts';
 import { Details } from './details.tsx';
+import { Events } from './events.tsx';
+import { useReturningFocus } from './focus.ts';
 import { Headline } from './headline.tsx';
 import { ClusterMap } from './map.tsx';
 import { changesOf, hashOf, isPlan, type Go, type Place, placeOf } from './data/place.ts';
@@ -66,6 +68,7 @@ export function App() {
     addEventListener('keydown', close);
     return () => removeEventListener('keydown', close);
   }, []);
+  useReturningFocus(place.on !== '');
   const domain = useMemo(() => commonDomain(model.nodes.keys()), [model.nodes]);
   const hasHistory = !isSnapshot(model);
   return (
@@ -73,7 +76,7 @@ export function App() {
       <div class={planned ? 'page planning' : 'page'}>
         <Headline model={model} silentMs={silentMs} place={place} go={go} />
         {planned && <PlanBanner plan={plan} place={place} go={go} />}
-        <main id="map">
+        <main id="map" tabIndex={-1}>
           {!planned && <RoutingSummary routing={model.routing} />}
           <Troubles
             model={shown}
@@ -84,7 +87,8 @@ export function App() {
           <ClusterMap model={shown} place={place} go={go} />
           <Routing routing={shown.routing} plan={planned ? plan.answer : undefined} go={go} />
         </main>
-        {(hasHistory || place.on !== '') && <Details model={shown} place={place} go={go} />}
+        {hasHistory && <Events model={model} place={place} go={go} />}
+        {place.on !== '' && <Details model={shown} place={place} go={go} />}
         {hasHistory && <Timeline model={model} place={place} go={go} />}
       </div>
     </NodeDomain.Provider>

@@ -1,6 +1,5 @@
-/** The column beside the map: what is selected, else what happened last. */
+/** The column beside the map: what is selected. */
 import { isConfigTopic } from '../../../core/events/apis.ts';
-import { Events } from './events.tsx';
 import type { Model } from './data/model.ts';
 import { NamespaceDetails } from './namespace.tsx';
 import { NodeDetails } from './node-details.tsx';
@@ -22,9 +21,8 @@ export function Details({ model, place, go }: Props) {
   const title = useRef<HTMLHeadingElement>(null);
   // Who chose something with the keyboard goes on reading there.
   useEffect(() => {
-    if (on !== '') title.current?.focus({ preventScroll: innerWidth > 900 });
+    title.current?.focus({ preventScroll: innerWidth > 900 });
   }, [on]);
-  if (on === '') return <Events place={place} model={model} go={go} />;
   return (
     <aside class="details chosen" aria-labelledby="chosen">
       <div class="bar">
@@ -36,7 +34,7 @@ export function Details({ model, place, go }: Props) {
         </button>
       </div>
       {kind === 'node' ? (
-        <NodeDetails name={name} model={model} place={place} go={go} />
+        <NodeDetails key={name} name={name} model={model} place={place} go={go} />
       ) : kind === 'namespace' ? (
         <NamespaceDetails name={name} place={place} go={go} />
       ) : (

@@ -1,11 +1,14 @@
-/** What happened last, until the time that is shown. */
-import type { TimelineAnswer } from '../wire.ts';
-import { useAnswer, useLast } from './data/cluster.ts';
+/** What happened until the time that is shown: the incidents, then the single events. */
+import type { TimelineAnswer, TimelineEvent } from '../wire.ts';
+import { useLast } from './data/cluster.ts';
 import type { Model } from './data/model.ts';
 import type { Go, Place } from './data/place.ts';
+import { useTimeline } from './data/timeline.ts';
+import { Incidents } from './incidents.tsx';
+import { useState } from './preact.ts';
 import { useShortNames } from './short-names.ts';
 import { placeOfEvent, titleOf } from './why.tsx';
-import { clockOf, dayOf } from './words.ts';
+import { clockOf, count, dayOf, momentOf } from './words.ts';
 
 interface Props {
   readonly model: Model;
@@ -16,37 +19,69 @@ interface Props {
 const signs = { worse: '▲', better: '●', moved: '→', changed: '·' } as const;
 const names = { worse: 'worse', better: 'better', moved: 'moved', changed: 'changed' } as const;
 
+/** While something is selected it is only hidden, so that its open entries stay open. */
 export function Events({ model, place, go }: Props) {
-  const isPast = place.atMs !== undefined;
-  const toMs = isPast ? Math.round(model.atMs) : undefined;
-  const query = toMs === undefined ? [] : ([['to', toMs]] as const);
-  const { answer } = useAnswer<TimelineAnswer>('timeline', query, isPast ? 0 : model.egressIPs);
-  const events = useLast(answer)?.events ?? [];
+  const isHidden = place.on !== '';
+  const { answer, error } = useTimeline(model, place, isHidden ? undefined : []);
+  const shown = useLast(answer);
+  const [chosen, choose] = useState<boolean | undefined>(undefined);
+  const hasEvents = chosen ?? shown?.incidents.length === 0;
+  return (
+    <aside class={isHidden ? '' : 'details'} hidden={isHidden} aria-labelledby="events">
+      <h2 id="events">
+        {place.atMs === undefined ? 'What happened' : `Until ${clockOf(model.atMs)}`}
+      </h2>
+      {error !== undefined && <p class="bad">This list is not up to date: {error}</p>}
+      {shown !== undefined && (
+        <>
+          <Incidents incidents={shown.incidents} go={go} />
+          <p class="note">{coverageOf(shown)}</p>
+          <button
+            type="button"
+            class="fold"
+            aria-expanded={hasEvents}
+            onClick={() => choose(!hasEvents)}
+          >
+            Latest events
+          </button>
+          {hasEvents && <EventList events={shown.events} go={go} />}
+        </>
+      )}
+    </aside>
+  );
+}
+
+function coverageOf({ incidents, moreIncidents, incidentsSinceMs }: TimelineAnswer): string {
+  if (incidentsSinceMs === undefined)
+    return 'The map has no complete log of this time, so its incidents are unknown.';
+  if (moreIncidents > 0)
+    return `The list leaves out ${count(moreIncidents, 'earlier incident')}. See: sluice history`;
+  const none = incidents.length === 0 ? 'No incident' : 'No other incident';
+  return `${none} has begun since ${momentOf(incidentsSinceMs)}. Earlier ones are not listed.`;
+}
+
+function EventList({ events, go }: { readonly events: readonly TimelineEvent[]; readonly go: Go }) {
   const short = useShortNames();
   let day = dayOf(Date.now());
   return (
-    <aside class="details" aria-labelledby="events">
-      <h2 id="events">{isPast ? `Until ${clockOf(model.atMs)}` : 'What happened'}</h2>
-      {events.length === 0 && <p class="note">Nothing yet.</p>}
-      <ol class="events">
-        {events.slice(0, 80).map(({ atMs, stream, sequence, object, summary, effect }) => {
-          const [kind = '', name = ''] = object.split('/');
-          const isNewDay = dayOf(atMs) !== day;
-          day = dayOf(atMs);
-          return (
-            <li key={`${stream} ${sequence}`} class={effect}>
-              {isNewDay && <p class="day">{day}</p>}
-              <button type="button" onClick={() => go(placeOfEvent(kind, name, atMs))}>
-                <time dateTime={new Date(atMs).toISOString()}>{clockOf(atMs)}</time>
-                <span class="sign" role="img" aria-label={names[effect]}>
-                  {signs[effect]}
-                </span>
-                <b>{short(titleOf(kind, name))}</b> <span>{short(summary)}</span>
-              </button>
-            </li>
-          );
-        })}
-      </ol>
-    </aside>
+    <ol class="events">
+      {events.slice(0, 80).map(({ atMs, stream, sequence, object, summary, effect }) => {
+        const [kind = '', name = ''] = object.split('/');
+        const isNewDay = dayOf(atMs) !== day;
+        day = dayOf(atMs);
+        return (
+          <li key={`${stream} ${sequence}`} class={effect}>
+            {isNewDay && <p class="day">{day}</p>}
+            <button type="button" onClick={() => go(placeOfEvent(kind, name, atMs))}>
+              <time dateTime={new Date(atMs).toISOString()}>{clockOf(atMs)}</time>
+              <span class="sign" role="img" aria-label={names[effect]}>
+                {signs[effect]}
+              </span>
+              <b>{short(titleOf(kind, name))}</b> <span>{short(summary)}</span>
+            </button>
+          </li>
+        );
+      })}
+    </ol>
   );
 }

@@ -1,10 +1,15 @@
-/** A node: its condition, its labels, and what would happen without it. */
-import { useAnswer } from './data/cluster.ts';
+/** A node: its condition, what it has lost, its labels, and what would happen without it. */
+import { useAnswer, useLast } from './data/cluster.ts';
 import { isSnapshot, type Model } from './data/model.ts';
 import { adding, type Place, type Go } from './data/place.ts';
+import { useTimeline } from './data/timeline.ts';
+import { Incidents } from './incidents.tsx';
 import { useState } from './preact.ts';
 import { useShortNames } from './short-names.ts';
 import { type CauseRow, Causes } from './why.tsx';
+import { count } from './words.ts';
+
+const MAX_INCIDENTS: number = 5;
 
 interface Props {
   readonly name: string;
@@ -30,12 +35,20 @@ export function NodeDetails({ name, model, place, go }: Props) {
     [['object', `node/${name}`], ...at],
     node,
   );
-  const events = answer.slice(-12).toReversed();
+  const own = answer.filter(({ object }) => !object.startsWith('egressip/'));
+  const events = own.slice(-12).toReversed();
   const rows = events.map((one) => {
     const [kind, object] = one.object.split('/');
     return { ...one, kind: kind ?? '', name: object ?? '' };
   });
-  if (node === undefined) return <p class="answer">There is no such node at this time.</p>;
+  const losses = !isSnapshot(model) && <Losses name={name} model={model} place={place} go={go} />;
+  if (node === undefined)
+    return (
+      <>
+        <p class="answer">There is no such node at this time.</p>
+        {losses}
+      </>
+    );
   return (
     <>
       <p class="answer">
@@ -47,6 +60,7 @@ export function NodeDetails({ name, model, place, go }: Props) {
         {node.problems !== undefined && ` ${node.problems.join('; ')}.`}
         {node.label !== undefined && ` ${node.label.text}.`}
       </p>
+      {losses}
       <div class="advice">
         <h3>What if …</h3>
         <button type="button" onClick={() => go({ lose: adding(place.lose, `node/${name}`) })}>
@@ -73,6 +87,21 @@ export function NodeDetails({ name, model, place, go }: Props) {
         </ul>
       </details>
       <Causes causes={rows} title="What happened to it" go={go} />
+    </>
+  );
+}
+
+function Losses({ name, model, place, go }: Props) {
+  const { answer, error } = useTimeline(model, place, [['node', name]]);
+  const { incidents = [], moreIncidents = 0 } = useLast(answer) ?? {};
+  if (error !== undefined) return <p class="bad">What it has lost is unknown: {error}</p>;
+  if (incidents.length === 0) return null;
+  const more = Math.max(0, incidents.length - MAX_INCIDENTS) + moreIncidents;
+  return (
+    <>
+      <h3>What it has lost</h3>
+      <Incidents incidents={incidents.slice(0, MAX_INCIDENTS)} opensFirst go={go} />
+      {more > 0 && <p class="note">and {count(more, 'earlier incident')}</p>}
     </>
   );
 }

@@ -1,5 +1,6 @@
 /** The band of time: how much was wrong, and a handle to go back and to play. */
 import type { Span, TimelineAnswer } from '../wire.ts';
+import { CopyButton } from './command.tsx';
 import { useAnswer, useLast } from './data/cluster.ts';
 import type { Model } from './data/model.ts';
 import type { Go, Place } from './data/place.ts';
@@ -46,6 +47,7 @@ export function Timeline({ model, place, go }: Props) {
   const { answer } = useAnswer<TimelineAnswer>('timeline', [
     ['from', Math.round(fromMs)],
     ['to', Math.round(toMs)],
+    ['incidents', 'false'],
   ]);
   // A young log would be a sliver of an hour.
   useEffect(() => {
@@ -135,28 +137,18 @@ function Controls({ place: { speed }, go, shownMs, lengthMs, setLength }: Contro
           ))}
         </select>
       </label>
-      <CopyLink />
+      <CopyButton title="Copy link" textOf={linkToPlace} />
     </div>
   );
 }
 
 /** The link contains place and time; while the page is live, the present time. */
-function CopyLink() {
-  const [copied, setCopied] = useState(false);
-  const copy = async (): Promise<void> => {
-    const url = new URL(location.href);
-    const query = new URLSearchParams(url.hash.slice(1));
-    if (!query.has('at')) query.set('at', new Date().toISOString());
-    url.hash = String(query);
-    await navigator.clipboard.writeText(url.href);
-    setCopied(true);
-    setTimeout(() => setCopied(false), 2_000);
-  };
-  return (
-    <button type="button" class="quiet" onClick={() => void copy()}>
-      <span role="status">{copied ? 'Copied' : 'Copy link'}</span>
-    </button>
-  );
+function linkToPlace(): string {
+  const url = new URL(location.href);
+  const query = new URLSearchParams(url.hash.slice(1));
+  if (!query.has('at')) query.set('at', new Date().toISOString());
+  url.hash = String(query);
+  return url.href;
 }
 
 const HEIGHT = 40;

@@ -1,6 +1,8 @@
 /** What is wrong, before everything else. */
 import { isConfigTopic } from '../../../core/events/apis.ts';
+import { lastCommandOf } from '../../../core/shell.ts';
 import type { CauseUpdate } from '../wire.ts';
+import { Advice, Command } from './command.tsx';
 import type { Go } from './data/place.ts';
 import { keyOf, type Model, type Placed } from './data/model.ts';
 import { useState } from './preact.ts';
@@ -29,6 +31,9 @@ interface Row {
   readonly what: string;
   readonly who: string;
   readonly why: string;
+  readonly remedy?: string;
+  /** The sentence `why` ends with it. */
+  readonly command?: string;
   readonly sinceMs: number;
   readonly isWarning?: boolean;
   readonly group?: Pick<CauseUpdate, 'count' | 'effects'>;
@@ -44,23 +49,39 @@ export function Troubles({ model, planned, withoutAddress, go }: Props) {
     <section class="troubles" aria-labelledby="troubles">
       <h2 id="troubles">{planned ? 'Would have no node' : 'Needs attention'}</h2>
       <ul>
-        {shown.map(({ on, what, who, why, sinceMs, isWarning, group }) => (
-          <li
-            key={`${on} ${what} ${why}`}
-            class={`${why.length > MOST_BRIEF ? 'long' : ''} ${isWarning ? 'mild' : ''}`}
-          >
-            <button type="button" onClick={() => go({ on })}>
-              <span class="sign" aria-hidden="true">
-                ▲
-              </span>
-              <b>{short(what)}</b>
-              <span class="who">{short(who)}</span>
-              {sinceMs > 0 && <span class="since">{age(Math.max(0, model.atMs - sinceMs))}</span>}
-              <span class="why">{short(why)}</span>
-            </button>
-            {group && <Effects group={group} go={go} />}
-          </li>
-        ))}
+        {shown.map(
+          ({ on, what, who, why, remedy = '', command = '', sinceMs, isWarning, group }) => (
+            <li
+              key={`${on} ${what} ${why}`}
+              class={`${Math.max(why.length, remedy.length) > MOST_BRIEF ? 'long' : ''} ${isWarning ? 'mild' : ''}`}
+            >
+              <div class="card">
+                <button type="button" onClick={() => go({ on })}>
+                  <span class="sign" aria-hidden="true">
+                    ▲
+                  </span>
+                  <b>{short(what)}</b>
+                  <span class="who">{short(who)}</span>
+                  {sinceMs > 0 && (
+                    <span class="since">{age(Math.max(0, model.atMs - sinceMs))}</span>
+                  )}
+                  <span class="why">{short(why)}</span>
+                </button>
+                {command !== '' && (
+                  <p class="remedy">
+                    <Command command={command} />
+                  </p>
+                )}
+                {remedy !== '' && (
+                  <p class="remedy">
+                    <b>To do:</b> <Advice text={remedy} />
+                  </p>
+                )}
+              </div>
+              {group && <Effects group={group} go={go} />}
+            </li>
+          ),
+        )}
       </ul>
       {rows.length > FEW && (
         <button type="button" class="more" onClick={() => setAll(!all)}>
@@ -135,24 +156,45 @@ const rowsOf = (model: Model): readonly Row[] =>
     return { ...row, what, who: '', group: entry };
   });
 
-function rowOf(
-  { egressIPs, nodes }: Model,
-  { object, address, cause, remedy, sinceMs = 0 }: CauseUpdate,
-): Row {
+function rowOf({ egressIPs, nodes }: Model, entry: CauseUpdate): Row {
+  const { object, address, sinceMs = 0 } = entry;
+  const { why: cause, ...advice } = sentencesOf(entry);
   const [kind = '', name = ''] = object.split('/');
   const placed = egressIPs.get(name)?.addresses.find((one) => one.address === address);
   if (kind === 'egressip' && placed !== undefined) {
     const why = cause.replace(`${address} of ${name}: `, '');
     const { address: what, sinceMs: movedMs } = placed;
-    return { on: keyOf(name, what), what, who: name, why, sinceMs: sinceMs || movedMs };
+    return { on: keyOf(name, what), what, who: name, why, ...advice, sinceMs: sinceMs || movedMs };
   }
   const node = kind === 'node' && address === undefined ? nodes.get(name) : undefined;
   return {
     on: kind === 'component' ? '' : object,
-    what: address ?? (isConfigTopic(kind) ? 'BGP routing' : shownName(kind, name)),
+    what: address ?? titleOf(entry),
     who: node?.zone ?? (address === undefined ? '' : name),
-    // A click shows what `sluice why` says.
-    why: remedy.startsWith('see sluice why') ? cause : `${cause}. To do: ${remedy}`,
+    why: cause,
+    ...advice,
     sinceMs: sinceMs || (node?.downMs ?? 0),
+  };
+}
+
+function titleOf({ object, reason }: CauseUpdate): string {
+  // This problem is filed under the watcher, also when NATS is at fault.
+  if (reason === 'Unconfirmed') return 'The map is not live';
+  const [kind = '', name = ''] = object.split('/');
+  return isConfigTopic(kind) ? 'BGP routing' : shownName(kind, name);
+}
+
+function sentencesOf({
+  object,
+  cause,
+  remedy,
+}: CauseUpdate): Pick<Row, 'why' | 'remedy' | 'command'> {
+  // The cause of an EgressIP or a claim may end with a tenant's text, which is never a command.
+  const command = object.startsWith('egressip') ? '' : lastCommandOf(cause);
+  return {
+    why: cause.slice(0, cause.length - command.length),
+    command,
+    // A click shows what `sluice why` says.
+    remedy: remedy.startsWith('see sluice why') ? '' : remedy,
   };
 }

@@ -1,6 +1,7 @@
 /** Why an address is where it is: the answer of `sluice why`. */
 import { isConfigTopic, resourceKinds } from '../../../core/events/apis.ts';
 import { textOfClaimKey } from '../../../core/events/claims.ts';
+import { Advice } from './command.tsx';
 import { useAnswer } from './data/cluster.ts';
 import { isSnapshot, type Model } from './data/model.ts';
 import type { Go, Place } from './data/place.ts';
@@ -82,7 +83,11 @@ function Conditions({ answer }: { readonly answer: BgpAnswer | ClaimAnswer }) {
   return (
     <>
       <p class={ready ? 'answer' : 'answer bad'}>{summary}</p>
-      {advice.length > 0 && <p class="advice">{advice.join(' ')}</p>}
+      {advice.length > 0 && (
+        <p class="advice">
+          {'phase' in answer ? <Advice text={advice.join(' ')} /> : advice.join(' ')}
+        </p>
+      )}
       <h3>Conditions</h3>
       <ul class="events">
         {answer.conditions.map(({ type, status, reason, message }) => (
@@ -102,7 +107,11 @@ function Explanation({ one, go }: { readonly one: WhyAnswer; readonly go: Go }) 
   return (
     <>
       <p class={node === '' ? 'answer bad' : 'answer'}>{short(summary)}</p>
-      {advice !== '' && <p class="advice">{short(advice)}</p>}
+      {advice !== '' && (
+        <p class="advice">
+          <Advice text={advice} />
+        </p>
+      )}
       <Verdicts nodes={nodes} go={go} />
       <Causes causes={causes} title="Because of" go={go} />
     </>

@@ -12,3 +12,7 @@ export const clockOf = (ms: number): string => new Date(ms).toISOString().slice(
 
 /** `2026-11-30` */
 export const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
+
+/** `10:14:20`, and with its day unless that is today. */
+export const momentOf = (ms: number): string =>
+  dayOf(ms) === dayOf(Date.now()) ? clockOf(ms) : `${dayOf(ms)} ${clockOf(ms)}`;

@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
+import { answers } from '../../../cli/ui/answers.ts';
+import { Live } from '../../../cli/ui/live.ts';
 import { ui } from '../../../cli/ui/ui.ts';
 import type { TimelineAnswer, Update } from '../../../cli/ui/wire.ts';
 import { plan } from '../../../cli/plan/plan.ts';
@@ -169,6 +171,67 @@ describe('the server of sluice ui', () => {
     assert.equal(spans.length, 600);
     assert.deepEqual([spans[0]?.nodesDown, spans.at(-1)?.nodesDown], [0, 1]);
     assert.deepEqual([events[0]?.object, events[0]?.effect], ['node/worker-1', 'worse']);
+  });
+});
+
+describe('the incidents of sluice ui', () => {
+  const ask = async (log: Scene, path: string, query = '', more = {}, pastMs = 86_400_000) => {
+    const screen = screenAt(log.nowMs);
+    const live = new Live({ ...logOf(log.events), ...more }, { settings, pastMs }, screen);
+    await live.load();
+    return JSON.parse(
+      (await answers[path]?.(live, new URLSearchParams(query), screen.signal)) ?? '',
+    );
+  };
+  /** worker-1 has 220 addresses when it fails, and worker-2 takes them. */
+  const failover = new Scene()
+    .see(synced(), seen(node('worker-1', 1, dmz)))
+    .see(
+      ...Array.from({ length: 220 }, (_, n) =>
+        egressIP(`web-${n}`, [`203.0.113.${n + 10}`], where(dmz)),
+      ),
+    )
+    .publish()
+    .see(seen(node('worker-2', 2, dmz)))
+    .wait(120_000)
+    .see(seen(failed))
+    .publish()
+    .wait(60_000);
+
+  it('are one for a node that fails, with a limited list that counts the rest', async () => {
+    const { incidents, incidentsSinceMs } = await ask(failover, '/api/timeline');
+    assert.equal(incidents.length, 1);
+    const [{ addresses, moreAddresses }] = incidents;
+    assert.deepEqual([addresses.length, moreAddresses], [100, 120]);
+    assert.deepEqual([addresses[0].from, addresses[0].to], ['worker-1', 'worker-2']);
+    assert.equal(incidentsSinceMs, START_MS);
+  });
+
+  it('are those of one node, if it is named', async () => {
+    assert.equal((await ask(failover, '/api/timeline', 'node=worker-1')).incidents.length, 1);
+    assert.deepEqual((await ask(failover, '/api/timeline', 'node=worker-2')).incidents, []);
+  });
+
+  it('do not push the own events of a node out of its history', async () => {
+    const events: { object: string }[] = await ask(
+      failover,
+      '/api/history',
+      'object=node/worker-1',
+    );
+    assert.equal(events.length, 200);
+    assert.equal(events.filter(({ object }) => object === 'node/worker-1').length, 2);
+  });
+
+  it('are unknown before the log, before --past, and without a log', async () => {
+    const early = await ask(failover, '/api/timeline', `to=${START_MS - 1}`);
+    assert.equal(early.incidentsSinceMs, undefined);
+    const brief = await ask(failover, '/api/timeline', '', {}, 1_000);
+    assert.deepEqual([brief.incidents, brief.incidentsSinceMs], [[], failover.nowMs - 1_000]);
+    const direct = { warnings: [], unconfirmed: '', note: 'read once' };
+    assert.equal(
+      (await ask(failover, '/api/timeline', '', { direct })).incidentsSinceMs,
+      undefined,
+    );
   });
 });
 

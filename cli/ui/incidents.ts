@@ -1,0 +1,72 @@
+/** The incidents of the map. The page asks at each change, so the work and the answer are limited. */
+import type { Read } from '../../adapters/nats/history-reader.ts';
+import { bearsOnIncidents, type Incident, incidentsOf } from '../../analysis/incidents.ts';
+import { type IncidentRecord, incidentRecords } from '../shared/incidents/text.ts';
+import { lastOfEach } from '../shared/log-copy.ts';
+import type { Live } from './live.ts';
+import type { MapIncident, TimelineIncidents } from './wire.ts';
+
+/** Of the events before so many, only the last one of each subject is read. */
+const MAX_EVENTS: number = 20_000;
+const MAX_INCIDENTS: number = 50;
+/** Each list of an incident has at most so many entries. */
+const MAX_ENTRIES: number = 100;
+
+interface Cached {
+  readonly key: string;
+  readonly answer: TimelineIncidents;
+}
+
+/** By the copy of the log, so that a replaced log is read anew. */
+const cache: WeakMap<Live['copy'], Cached> = new WeakMap();
+
+/** The incidents as they stood at `toMs`. With `node`, only what that node has lost. */
+export function incidentsUntil(live: Live, toMs: number, node?: string): TimelineIncidents {
+  const { copy, completeSinceMs } = live;
+  if (toMs < completeSinceMs) return { incidents: [], moreIncidents: 0 };
+  const events = copy.until(toMs).filter(bearsOnIncidents);
+  const key = JSON.stringify([events.length, completeSinceMs, node]);
+  const cached = cache.get(copy);
+  if (cached?.key === key) return cached.answer;
+  const answer = incidentsIn(events, completeSinceMs, node);
+  cache.set(copy, { key, answer });
+  return answer;
+}
+
+function incidentsIn(
+  events: readonly Read[],
+  completeSinceMs: number,
+  node: string | undefined,
+): TimelineIncidents {
+  const earlier = events.slice(0, -MAX_EVENTS);
+  const sinceMs = Math.max(completeSinceMs, (earlier.at(-1)?.atMs ?? -1) + 1);
+  const read = [...lastOfEach(earlier), ...events.slice(-MAX_EVENTS)];
+  const all = incidentsOf(read, { node, sinceMs, statusesSinceMs: sinceMs });
+  const kept = new Set(all.toSorted(byUrgency).slice(0, MAX_INCIDENTS));
+  const found = { incidents: all.filter((one) => kept.has(one)), readSinceMs: sinceMs };
+  return {
+    incidents: incidentRecords(found).map(limited).toReversed(),
+    moreIncidents: all.length - kept.size,
+    incidentsSinceMs: sinceMs,
+  };
+}
+
+const byUrgency = (a: Incident, b: Incident): number =>
+  Number(a.isOver) - Number(b.isOver) || b.lastMs - a.lastMs;
+
+const limited = ({ objects, addresses, sessions, ...rest }: IncidentRecord): MapIncident => ({
+  ...rest,
+  objects: objects.slice(0, MAX_ENTRIES),
+  addresses: firstHits(addresses),
+  sessions: firstHits(sessions),
+  moreAddresses: Math.max(0, addresses.length - MAX_ENTRIES),
+  moreSessions: Math.max(0, sessions.length - MAX_ENTRIES),
+});
+
+/** Those that go on come first, then the newest. */
+function firstHits<T extends Pick<IncidentRecord, 'start' | 'end'>>(hits: readonly T[]): T[] {
+  const rank = ({ end }: T): number => (end === undefined ? 0 : 1);
+  return hits
+    .toSorted((a, b) => rank(a) - rank(b) || Date.parse(b.start) - Date.parse(a.start))
+    .slice(0, MAX_ENTRIES);
+}

@@ -1,0 +1,126 @@
+/** One entry for each incident, which opens to the addresses and sessions that it has hit. */
+import type { MapIncident } from '../wire.ts';
+import { keyOf } from './data/model.ts';
+import type { Go, Place } from './data/place.ts';
+import { useState } from './preact.ts';
+import { useShortNames } from './short-names.ts';
+import { clockOf, count, momentOf } from './words.ts';
+
+type HitAddress = MapIncident['addresses'][number];
+type HitSession = MapIncident['sessions'][number];
+
+interface Props {
+  /** The newest is first. */
+  readonly incidents: readonly MapIncident[];
+  /** The first entry is open from the start. */
+  readonly opensFirst?: boolean;
+  readonly go: Go;
+}
+
+/** Those that go on come first. */
+export function Incidents({ incidents, opensFirst = false, go }: Props) {
+  if (incidents.length === 0) return null;
+  const sorted = incidents.toSorted((a, b) => Number('end' in a) - Number('end' in b));
+  return (
+    <ol class="incidents">
+      {sorted.map((incident, index) => (
+        <Entry
+          key={`${incident.start} ${incident.cause} ${incident.objects[0]}`}
+          incident={incident}
+          startsOpen={opensFirst && index === 0}
+          go={go}
+        />
+      ))}
+    </ol>
+  );
+}
+
+interface EntryProps {
+  readonly incident: MapIncident;
+  readonly startsOpen: boolean;
+  readonly go: Go;
+}
+
+function Entry({ incident, startsOpen, go }: EntryProps) {
+  const short = useShortNames();
+  const [isOpen, setOpen] = useState(startsOpen);
+  const { start, end, summary } = incident;
+  return (
+    <li class={end === undefined ? 'incident ongoing' : 'incident'}>
+      <button type="button" class="fold" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        <time dateTime={start}>{momentOf(Date.parse(start))}</time>{' '}
+        <span class="outcome">
+          {end === undefined ? '▲ ongoing' : `ended ${momentOf(Date.parse(end))}`}
+        </span>{' '}
+        <span class="summary">{short(summary)}</span>
+      </button>
+      {isOpen && <Hits incident={incident} go={go} />}
+    </li>
+  );
+}
+
+function Hits({ incident, go }: Omit<EntryProps, 'startsOpen'>) {
+  const short = useShortNames();
+  const { addresses, sessions, moreAddresses, moreSessions } = incident;
+  const hasTimes = new Set([...addresses, ...sessions].map(({ start }) => start)).size > 1;
+  const timeOf = ({ start }: HitAddress | HitSession) =>
+    hasTimes && <time dateTime={start}>{clockOf(Date.parse(start))} </time>;
+  return (
+    <ul class="hits">
+      {addresses.map((hit) => (
+        <li key={`${hit.egressIP} ${hit.address} ${hit.from} ${hit.start}`}>
+          <button type="button" onClick={() => go(placeOfAddress(hit))}>
+            <span class="ip">{hit.address}</span> <b>{hit.egressIP}</b>{' '}
+            <span class={hit.end === undefined ? 'way bad' : 'way'}>
+              {timeOf(hit)}
+              <span>{short(hit.from)} →</span> <span>{short(destinationOf(hit))}</span>
+            </span>
+          </button>
+        </li>
+      ))}
+      {moreAddresses > 0 && <li class="note">and {count(moreAddresses, 'more move')}</li>}
+      {sessions.map((hit) => (
+        <li key={`${hit.node} ${hit.neighbor} ${hit.vrf} ${hit.start}`}>
+          <button
+            type="button"
+            onClick={() => go({ on: `node/${hit.node}`, atMs: Date.parse(hit.start), speed: 0 })}
+          >
+            <b>{short(hit.node)}</b> with <span class="ip">{hit.neighbor}</span>
+            {hit.vrf !== '' && ` in VRF ${hit.vrf}`}{' '}
+            <span class={hit.end === undefined ? 'way bad' : 'way'}>
+              {timeOf(hit)}
+              {sessionText(hit)}
+            </span>
+          </button>
+        </li>
+      ))}
+      {moreSessions > 0 && <li class="note">and {count(moreSessions, 'more lost session')}</li>}
+    </ul>
+  );
+}
+
+function destinationOf({ state, from, to }: HitAddress): string {
+  const texts: Readonly<Record<HitAddress['state'], string>> = {
+    Moved: to,
+    Restored: `no node, then ${to === from ? 'back' : to}`,
+    Removed: 'no node, then removed from the spec',
+    NoNode: 'no node',
+    Waiting: 'waits for a new node',
+  };
+  return texts[state];
+}
+
+function sessionText({ state, presumed, end }: HitSession): string {
+  const down = presumed ? 'presumed down' : 'reported down';
+  if (end === undefined) return `BGP session is ${down}`;
+  const ending = state === 'Removed' ? ', and ended at' : ' until';
+  return `BGP session was ${down}${ending} ${momentOf(Date.parse(end))}`;
+}
+
+/** A move is shown at its arrival, and a time without a node in its middle. */
+function placeOfAddress({ egressIP, address, state, start, end }: HitAddress): Partial<Place> {
+  const on = keyOf(egressIP, address);
+  if (end === undefined) return { on };
+  const [startMs, endMs] = [Date.parse(start), Date.parse(end)];
+  return { on, atMs: state === 'Moved' ? endMs : Math.floor((startMs + endMs) / 2), speed: 0 };
+}
