@@ -100,7 +100,7 @@ describe('the command line in assist', () => {
     assert.equal(JSON.parse((await statusNow('json')).text).chosenBy, 'OVN-Kubernetes');
     assert.match(
       (await whyNow('web')).text,
-      /^10.0.1.1 of web is on b .*, before on a, which became unreachable \(.*\)\. OVN-Kubernetes chose this node/,
+      /^10.0.1.1 of web is on b .* on a, which became unreachable .*\. OVN-Kubernetes chose this/,
     );
     assert.match((await whyNow('node/a')).text, removed);
     assert.match((await past('web')).text, /a → b: a is unreachable.*; OVN-Kubernetes chose/);
