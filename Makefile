@@ -57,7 +57,7 @@ docs: proto ## generates the settings, metrics, reasons and CRD fields in docs/r
 chart: proto ## generates the chart's values.schema.json, README.md and files/crds, and the OLM bundle
 	@$(NODE) tools/chart/generate.ts
 
-pictures: proto ## screenshots of `sluice ui` for the README; needs Chromium and three minutes
+pictures: proto ## screenshots of `sluice ui` for the README; needs Chromium and two minutes
 	@$(NODE) tools/pictures.ts
 
 ##@ Longer tests

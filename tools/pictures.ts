@@ -7,14 +7,12 @@ import { assignAddresses, openSite, routeNetworks, type Site } from '../dev/ui/s
 
 isolateProcess();
 
-/** Nodes fail and come back, and in the end a pool is too small: seconds, node, whether ready. */
+/** Seconds, node, whether ready. Failures more than a minute apart are two incidents. */
 const incidents = [
-  [20, 'worker-2', false],
-  [25, 'worker-2', true],
-  [30, 'worker-6', false],
-  [35, 'worker-6', true],
-  [30, 'worker-9', false],
-  [25, 'worker-5', false],
+  [10, 'worker-6', false],
+  [25, 'worker-6', true],
+  [40, 'worker-9', false],
+  [10, 'worker-5', false],
 ] as const;
 
 /** Returns the link to an address that had no node during one of the incidents. */
@@ -43,6 +41,7 @@ async function photograph(browser: Browser, url: string, past: string): Promise<
     const page = await openPage(browser, `${url}${hash}`, [], { viewport, colorScheme });
     await page.getByLabel('Length of the timeline').selectOption({ label: '5 min' });
     await page.locator(last).first().waitFor();
+    if (name === 'map') await page.locator('.ongoing .fold').first().click();
     // Until the animations have ended.
     await sleep(3_000);
     const path = `docs/images/${name}.png`;
