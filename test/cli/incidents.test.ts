@@ -156,7 +156,7 @@ describe('incidents', () => {
     assert.equal(await onlySummary(), 'the EgressIP web-1 was edited: 1 address has no node');
     world.patch(`${EGRESSIPS}/web-1`, { spec: { egressNodeSelector: null } });
     await world.advance(MINUTE);
-    assert.match(await onlySummary(), /edited: 1 address had no node for 4m from that report$/);
+    assert.match(await onlySummary(), /edited: 1 address had no node for 4m after that report$/);
     assert.equal((await site.recent({ names: ['web-1'] })).length, 1);
     assert.deepEqual(await site.recent({ names: ['web-2'] }), []);
     assert.deepEqual(await site.recent({ node: 'worker-1' }), []);

@@ -1,4 +1,4 @@
-/** A property test: the incidents in a simulation's log have the moves that its cluster has seen. */
+/** A property test: the incidents in a simulation's log have the moves of its cluster. */
 import assert from 'node:assert/strict';
 import { incidentsOf } from '../../analysis/incidents.ts';
 import { canonicalAddress } from '../../core/address.ts';

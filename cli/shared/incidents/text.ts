@@ -142,7 +142,7 @@ function addressEffects({ addresses, cause, triggers }: Incident): readonly stri
     ...effect(
       ['Restored', 'Removed'],
       ['had no node', 'had no node'],
-      (times) => ` ${lastedText(times)}${isTimed ? ` from ${origin}` : ''}`,
+      (times) => ` ${lastedText(times)}${isTimed ? ` after ${origin}` : ''}`,
     ),
     ...effect(['Moved'], ['moved', 'moved'], (times) =>
       isTimed ? ` within ${upperBound(longest(times))} of ${origin}` : '',
