@@ -1,4 +1,4 @@
-/** The incidents of the map. The page asks at each change, so the work and the answer are limited. */
+/** The incidents of the map. The page asks at each change, so work and answer have limits. */
 import type { Read } from '../../adapters/nats/history-reader.ts';
 import { bearsOnIncidents, type Incident, incidentsOf } from '../../analysis/incidents.ts';
 import { type IncidentRecord, incidentRecords } from '../shared/incidents/text.ts';

@@ -80,7 +80,7 @@ export interface TimelineEvent {
   readonly effect: 'worse' | 'better' | 'moved' | 'changed';
 }
 
-/** Its lists have a limit. Addresses and sessions that are still hit come first, then the newest. */
+/** Its lists have a limit. They begin with what is still hit, and go on with the newest. */
 export interface MapIncident extends IncidentRecord {
   /** How many entries the limit has left out. */
   readonly moreAddresses: number;

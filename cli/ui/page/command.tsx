@@ -44,7 +44,7 @@ export function CopyButton({ title, textOf }: CopyProps) {
   };
   return (
     <button type="button" class="quiet" onClick={() => void copy()}>
-      <span role="status">{notice || title}</span>
+      <span aria-live="polite">{notice || title}</span>
     </button>
   );
 }

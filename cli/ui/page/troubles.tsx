@@ -17,6 +17,8 @@ const FEW = 12;
 const MOST_BRIEF = 40;
 const MAX_EFFECTS = 100;
 
+const isLong = (text: string): boolean => text.length > MOST_BRIEF;
+
 interface Props {
   readonly model: Model;
   /** A plan is shown, not what is. */
@@ -53,7 +55,7 @@ export function Troubles({ model, planned, withoutAddress, go }: Props) {
           ({ on, what, who, why, remedy = '', command = '', sinceMs, isWarning, group }) => (
             <li
               key={`${on} ${what} ${why}`}
-              class={`${Math.max(why.length, remedy.length) > MOST_BRIEF ? 'long' : ''} ${isWarning ? 'mild' : ''}`}
+              class={`${isLong(why + remedy) ? 'long' : ''} ${isWarning ? 'mild' : ''}`}
             >
               <div class="card">
                 <button type="button" onClick={() => go({ on })}>

@@ -106,6 +106,18 @@ describeInBrowser('the page of sluice ui', function () {
       () => !['', before].includes(site.cluster.nodeOf('prod-web', IP)),
     );
     assert.equal(await hostOf(), site.cluster.nodeOf('prod-web', IP));
+    const incident = page.locator('.incident', { hasText: before });
+    await incident.getByRole('button', { expanded: false }).click();
+    const move = incident.getByRole('button', { name: `${IP} prod-web` });
+    const after = site.cluster.nodeOf('prod-web', IP);
+    await move.filter({ hasText: `${before} → ${after}` }).waitFor();
+    await move.press('Enter');
+    await page.locator('.chosen .answer', { hasText: `is on ${after}` }).waitFor();
+    await page.keyboard.press('Escape');
+    await move.and(page.locator(':focus')).waitFor();
+    await visit(`on=node/${before}`);
+    await page.locator('.chosen .hits').getByText(IP).waitFor();
+    await page.locator('.chosen .events').getByText('not ready').first().waitFor();
     // A link from the incident channel.
     const link = new URL(`/#at=${new Date(beforeMs).toISOString()}`, site.url).href;
     await page.goto('about:blank');
@@ -117,6 +129,10 @@ describeInBrowser('the page of sluice ui', function () {
     await site.cluster.setReady(before, true);
     failed = undefined;
     await page.getByRole('heading', { name: 'All 7 addresses are on their nodes' }).waitFor();
+    await incident
+      .and(page.locator(':not(.ongoing)'))
+      .getByText(/^ended/)
+      .waitFor();
   });
 
   it('withdraws its all-clear when the server falls silent', async function () {
@@ -194,6 +210,7 @@ describeInBrowser('the page of sluice ui', function () {
     await page.getByText(/is on worker-/).waitFor();
     await page.keyboard.press('Escape');
     await page.getByRole('heading', { name: 'What happened' }).waitFor();
+    await page.getByRole('searchbox').and(focused).waitFor();
     await page.getByRole('slider', { name: 'Time' }).focus();
     for (let step = 0; step < 4; step++) await page.keyboard.press('ArrowLeft');
     await page.getByText('back to live').waitFor();
@@ -208,6 +225,20 @@ describeInBrowser('the page of sluice ui', function () {
     await site.cluster.egressIP('hostile', [hostile], { 'egress-pool': 'dmz' });
     await page.getByText(hostile).first().waitFor();
     assert.equal(await page.locator('img').count(), 0);
+  });
+
+  it('offers the command of a remedy for copying', async function () {
+    this.timeout(60_000);
+    const name = await hostOf();
+    const cordon = (unschedulable: boolean) =>
+      site.cluster.api.patch(`/api/v1/nodes/${name}`, { spec: { unschedulable } });
+    await cordon(true);
+    const card = page.locator('.card', { hasText: 'a cordon moves no address' });
+    await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+    await card.getByRole('button', { name: 'Copy' }).click();
+    await card.getByText('Copied').waitFor();
+    assert.equal(await page.evaluate('navigator.clipboard.readText()'), `sluice drain ${name}`);
+    await cordon(false);
   });
 
   it('explains a claim that is refused, and then its address and its range', async function () {
