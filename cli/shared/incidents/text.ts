@@ -122,7 +122,10 @@ function causeText(incident: Incident, atLeast: string): string {
 }
 
 function addressEffects({ addresses, cause, triggers }: Incident): readonly string[] {
-  const origin = triggers.length > 1 ? 'each report' : 'that report';
+  const originOf = (times: readonly number[]): string => {
+    if (triggers.length === 1) return 'that report';
+    return times.length === 1 ? 'its report' : 'each report';
+  };
   // Without a known cause, only a time without a node says something.
   const isTimed = cause !== 'Other';
   const effect = (
@@ -142,10 +145,10 @@ function addressEffects({ addresses, cause, triggers }: Incident): readonly stri
     ...effect(
       ['Restored', 'Removed'],
       ['had no node', 'had no node'],
-      (times) => ` ${lastedText(times)}${isTimed ? ` after ${origin}` : ''}`,
+      (times) => ` ${lastedText(times)}${isTimed ? ` after ${originOf(times)}` : ''}`,
     ),
     ...effect(['Moved'], ['moved', 'moved'], (times) =>
-      isTimed ? ` within ${upperBound(longest(times))} of ${origin}` : '',
+      isTimed ? ` within ${upperBound(longest(times))} of ${originOf(times)}` : '',
     ),
   ];
 }
