@@ -328,6 +328,7 @@ describe('assist', () => {
   for (const [way, restoresAlways, labels] of [
     ['assist', false, 'a b c'],
     ['ask', true, 'a b c'],
+    ['never', true, 'a b c'],
     ['ask', false, 'a b (c)'],
   ] as const)
     it(`ends with ${labels} in the way ${way}, restoring always: ${restoresAlways}`, async () => {
@@ -339,6 +340,13 @@ describe('assist', () => {
       const summaries = world.log.events('publisher').map(({ summary }) => summary);
       assert.equal(/no right on nodes; set the label yourself/.test(summaries.join()), isLeft);
     });
+
+  it('returns no label in shadow mode, even in the way never', async () => {
+    world = assistWorld({ way: wayOf('never', 'shadow') });
+    world.node('c', { annotations: { [REMOVED_LABEL]: '' } });
+    await begin('a', 'b');
+    assert.deepEqual([labelsIn(world), world.writes], ['a b (c)', []]);
+  });
 
   for (const way of [wayOf('assist', 'shadow'), wayOf('never'), wayOf('ask')])
     it(`writes nothing with a publisher in ${way.isShadow ? 'shadow' : way.name}`, async () => {

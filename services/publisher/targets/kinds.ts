@@ -69,5 +69,8 @@ export function isShadowed(state: SharedState, kind: string): boolean {
   if (kind === 'reminder') return !state.mayWrite('labels');
   // Where Sluice assigns, it returns a label that assist has removed, or says that it cannot.
   if (kind === 'node' && state.mayWrite('labels')) return false;
+  // With OLM no hook returns the labels, so an uninstall begins with the way `never`.
+  if (kind === 'node' && state.way.name === 'never' && state.restoresAlways)
+    return state.way.isShadow;
   return !state.mayWrite('statuses');
 }
