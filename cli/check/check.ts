@@ -18,7 +18,6 @@ import {
 } from '../../analysis/check.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { crdOf, kinds } from '../../core/kinds.ts';
-import { textsOf } from '../../core/kube-object.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
 import { count } from '../../core/sentences.ts';
 import { wayNames, wayOf } from '../../core/ways.ts';
@@ -26,7 +25,8 @@ import { clusterOf } from '../shared/cluster.ts';
 import { withLog } from '../shared/connection.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { asFailure } from '../shared/log-failure.ts';
-import { findRelease, labelOf, refusal, type Release, userOf } from '../shared/release.ts';
+import { settingsOf } from '../shared/release-settings.ts';
+import { findRelease, refusal, type Release, userOf } from '../shared/release.ts';
 import { table } from '../shared/table.ts';
 import { paint, type Terminal, writeJson } from '../shared/terminal.ts';
 import { durationOf } from '../shared/time.ts';
@@ -43,11 +43,12 @@ import {
 } from './install.ts';
 import { logFindings } from './log.ts';
 import { missingClaimFindings } from './missing-claims.ts';
+import { olmFindings } from './olm.ts';
 import { rangeFindings } from './ranges.ts';
 import { refusedPodFindings } from './refused-pods.ts';
 import { restartFindings } from './restart.ts';
 import { rightsFinding } from './rights.ts';
-import { settingFindings, type Settings } from './settings.ts';
+import { settingFindings } from './settings.ts';
 import { needlessWebhook } from './webhook.ts';
 
 /** Components need a moment after an installation. */
@@ -148,34 +149,37 @@ async function inCluster(
       ...sizeFindings(platform),
     ];
   }
-  const settings = await settingsOf(cluster, release, signal);
-  const setting = (name: string): string => textOf(property(settings?.body, 'data', name));
+  const [publisher, watcher] = await Promise.all([
+    settingsOf(get, release, 'publisher'),
+    settingsOf(get, release, 'watcher'),
+  ]);
+  const setting = (name: string): string => publisher.env[name] ?? watcher.env[name] ?? '';
   const name = wayNames.find((one) => one === setting('SLUICE_TAKE_OVER')) ?? 'ask';
   const setup = {
     publisher: userOf(release, 'publisher'),
     way: wayOf(name, setting('SLUICE_MODE') === 'shadow' ? 'shadow' : 'enforce'),
     platform: setting('SLUICE_PLATFORM_TYPE'),
   };
-  // The chart sets it on the pods, not in the ConfigMap.
-  const hasClaims =
-    containersOf(release)
-      .flatMap((container) => listOf(property(container, 'env')))
-      .some(
-        (one) => property(one, 'name') === 'SLUICE_CLAIMS' && property(one, 'value') === 'on',
-      ) || setting('SLUICE_CLAIMS') === 'on';
+  const hasClaims = setting('SLUICE_CLAIMS') === 'on';
   const frrNamespace = setting('SLUICE_FRR_NAMESPACE');
-  const watcher = settings?.status === 200 ? watcherSettings(release, settings) : undefined;
+  const unreadSettings = publisher.unread ?? watcher.unread;
+  const isKnown = unreadSettings === undefined && userOf(release, 'watcher') !== '';
+  const settings = {
+    ...setup,
+    ...(isKnown && { env: watcher.env, probesPath: watcher.probesPath }),
+  };
   return [
-    ...(settings === undefined || settings.status === 200 ? [] : [unread('settings', settings)]),
+    ...(unreadSettings === undefined ? [] : [unread('settings', unreadSettings)]),
+    ...(await olmFindings(get, release)),
     ...clusterFindings(answers, setup, nowMs()),
     ...needlessWebhook(answers),
-    ...(watcher ? await settingFindings(get, platform, { ...setup, ...watcher }) : []),
-    ...(await failoverFindings(get, answers, platform, { ...setup, ...watcher, release })),
+    ...(isKnown ? await settingFindings(get, platform, settings) : []),
+    ...(await failoverFindings(get, answers, platform, { ...settings, release })),
     ...(hasBgp ? [bgpFinding(answers), ...routingFeatureFindings(answers)] : []),
     ...(hasBgp ? await frrReleaseFindings(get) : []),
     ...(hasClaims ? [await claimsFinding(cluster, signal)] : []),
     ...(hasClaims ? await rangeFindings(get) : []),
-    ...restartFindings(release, settings?.body),
+    ...restartFindings(release, publisher.configMap ?? watcher.configMap),
     await rightsFinding(cluster, release, setup, frrNamespace, signal, hasClaims),
   ];
 }
@@ -191,39 +195,6 @@ async function claimsFinding(cluster: OpenCluster, signal: AbortSignal): Promise
   if (missing.length === 0) return ok('claims', 'the CRDs of ranges and claims are installed');
   const advice = crdAdvice(missing.map(({ plural }) => `sluice.dev_${plural}`));
   return problem('claims', `missing CRDs: ${missing.map(crdOf).join(', ')}`, advice);
-}
-
-const containersOf = ({ pods }: Release): readonly unknown[] =>
-  pods
-    .filter((pod) => ['publisher', 'watcher'].includes(labelOf(pod, 'component')))
-    .flatMap((pod) => listOf(property(pod, 'spec', 'containers')));
-
-/** The ConfigMap from which the components take their environment. */
-async function settingsOf(
-  cluster: OpenCluster,
-  release: Release,
-  signal: AbortSignal,
-): Promise<KubeAnswer | undefined> {
-  const [name] = containersOf(release)
-    .flatMap((container) => listOf(property(container, 'envFrom')))
-    .map((source) => textOf(property(source, 'configMapRef', 'name')));
-  if (!name) return undefined;
-  return cluster.get(`/api/v1/namespaces/${release.namespace}/configmaps/${name}`, signal);
-}
-
-/** The watcher's own variables count before those of the ConfigMap. */
-export function watcherSettings(release: Release, config: KubeAnswer): Omit<Settings, 'way'> {
-  const pods = release.pods.filter((pod) => labelOf(pod, 'component') === 'watcher');
-  const variables = containersOf({ ...release, pods })
-    .flatMap((container) => listOf(property(container, 'env')))
-    .map((variable) => [textOf(property(variable, 'name')), textOf(property(variable, 'value'))]);
-  const probes = listOf(property(pods[0], 'spec', 'volumes'))
-    .map((volume) => textOf(property(volume, 'configMap', 'name')))
-    .find((name) => name.endsWith('-probes'));
-  return {
-    env: { ...textsOf(property(config.body, 'data')), ...Object.fromEntries(variables) },
-    probesPath: probes && `/api/v1/namespaces/${release.namespace}/configmaps/${probes}`,
-  };
 }
 
 async function inRelease(

@@ -7,6 +7,7 @@ import type { Cluster, KubeRequest } from '../../core/ports.ts';
 import { list } from '../../core/sentences.ts';
 import type { Written } from '../../core/ways.ts';
 import { type Release, userOf } from '../shared/release.ts';
+import { isOfOlm } from './olm.ts';
 
 type Right = readonly [component: string, verb: string, kind: Kind, subresource?: string];
 
@@ -95,8 +96,10 @@ export async function rightsFinding(
     .map(([component, verb, { plural }, subresource]) => {
       return `the ${component} may not ${verb} ${plural}${subresource ? `/${subresource}` : ''}`;
     });
-  if (missing.length > 0)
-    return problem(check, list(missing), 'run helm upgrade, which restores the roles and bindings');
+  const remedy = isOfOlm(release)
+    ? 'apply olm/publisher-policies.yaml (docs/install/olm.md)'
+    : 'run helm upgrade, which restores the roles and bindings';
+  if (missing.length > 0) return problem(check, list(missing), remedy);
   if (answers.every(({ body }) => property(body, 'status', 'allowed') === true))
     return ok(
       check,

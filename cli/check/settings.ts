@@ -81,7 +81,8 @@ async function timeoutFinding(
   const seconds = builtInTimeoutOf(network.body);
   if (typeof seconds !== 'number') return undefined;
   const probes = settings.probesPath === undefined ? undefined : await get(settings.probesPath);
-  if (probes !== undefined && probes.status !== 200) return unread(check, probes);
+  // Under OLM, the watcher also runs without that ConfigMap.
+  if (probes && probes.status !== 200 && probes.status !== 404) return unread(check, probes);
   const file = textOf(property(probes?.body, 'data', 'probes.yaml'));
   const own = ownTimeout(settings.env ?? {}, file, isCloud);
   const theirs = `${TIMEOUT_FIELD} is ${seconds}`;

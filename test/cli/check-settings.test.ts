@@ -1,7 +1,7 @@
 /** `sluice check`: settings that do not fit the cluster. */
 import assert from 'node:assert/strict';
-import { watcherSettings } from '../../cli/check/check.ts';
 import { settingFindings } from '../../cli/check/settings.ts';
+import { settingsOf } from '../../cli/shared/release-settings.ts';
 import { EGRESS_ASSIGNABLE, type Labels, REMOVED_LABEL } from '../../core/annotations.ts';
 import { type WayName, wayOf } from '../../core/ways.ts';
 
@@ -80,24 +80,45 @@ const cases: Readonly<Record<string, readonly [Case, RegExp]>> = {
 describe('sluice check on the settings', () => {
   for (const [title, [given, expected]] of Object.entries(cases))
     it(`judges ${title}`, async () => assert.match(await findingsIn(given), expected));
+});
 
-  it("takes the watcher's own variables and probe file, and else the ConfigMap", () => {
-    const podOf = (component: string, value: string): object => ({
-      metadata: { labels: { 'app.kubernetes.io/component': component } },
-      spec: {
-        containers: [{ env: [{ name: 'SLUICE_PROBE_TIMEOUT', value }] }],
-        volumes: [{ emptyDir: {} }, { configMap: { name: `${component}-probes` } }],
-      },
-    });
-    const data = { ...pool, SLUICE_PROBE_TIMEOUT: '2' };
-    const config = { status: 200, body: { data }, message: '', retryAfterMs: 0 };
-    const settingsWith = (...pods: object[]): object =>
-      watcherSettings({ namespace: 'egress', name: 'sluice', pods }, config);
-    const publisher = podOf('publisher', '9');
-    assert.deepEqual(settingsWith(publisher, podOf('watcher', '5'), publisher), {
-      env: { ...pool, ...patient },
-      probesPath: '/api/v1/namespaces/egress/configmaps/watcher-probes',
-    });
-    assert.deepEqual(settingsWith(publisher), { env: data, probesPath: undefined });
+describe('the settings of a component', () => {
+  const podOf = (
+    component: string,
+    container: object,
+    creationTimestamp = '2026-01-02T00:00:00Z',
+  ) => ({
+    metadata: { labels: { 'app.kubernetes.io/component': component }, creationTimestamp },
+    spec: {
+      containers: [container],
+      volumes: [{ emptyDir: {} }, { configMap: { name: `${component}-probes` } }],
+    },
+  });
+  const configMaps = { first: { A: '1', B: '1', C: '1' }, second: { B: '2' } };
+  const get = async (path: string) => {
+    const data = configMaps[path.replace(/.*\//, '') as keyof typeof configMaps];
+    return { status: data ? 200 : 404, body: data && { data }, message: path, retryAfterMs: 0 };
+  };
+  const of = (...pods: object[]) =>
+    settingsOf(get, { namespace: 'egress', name: 'sluice', pods }, 'watcher');
+  const from = (...references: object[]) => references.map((configMapRef) => ({ configMapRef }));
+
+  it('are those of its newest pod, in the order of the kubelet', async () => {
+    const env = [
+      { name: 'C', value: '3' },
+      { name: 'D', valueFrom: { configMapKeyRef: { name: 'second', key: 'B' } } },
+    ];
+    const own = podOf('watcher', { envFrom: from({ name: 'first' }, { name: 'second' }), env });
+    const other = { env: [{ name: 'A', value: '9' }] };
+    const found = await of(podOf('publisher', other), own, podOf('watcher', other, '2026-01-01'));
+    assert.deepEqual(found.env, { A: '1', B: '2', C: '3', D: '2' });
+    assert.equal(found.probesPath, '/api/v1/namespaces/egress/configmaps/watcher-probes');
+  });
+
+  it('are unknown without a ConfigMap, unless that is optional', async () => {
+    const lacking = (optional: boolean) =>
+      of(podOf('watcher', { envFrom: from({ name: 'gone', optional }) }));
+    assert.equal((await lacking(false)).unread?.status, 404);
+    assert.equal((await lacking(true)).unread, undefined);
   });
 });

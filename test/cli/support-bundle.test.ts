@@ -71,18 +71,19 @@ describe('a support bundle', () => {
   });
 
   it('reads no Secret, each container, and frr-k8s in the namespace of the settings', async () => {
+    const envFrom = [{ configMapRef: { name: 'settings' } }];
     const pod = (name: string, component: string, containers: string[], crashed = '') => ({
       metadata: {
         name,
         labels:
           component === '' ? {} : { [`${APP}part-of`]: 'sluice', [`${APP}component`]: component },
       },
-      spec: { containers: containers.map((one) => ({ name: one })) },
+      spec: { containers: containers.map((one) => ({ name: one, envFrom })) },
       status: { containerStatuses: [{ name: crashed, lastState: { terminated: {} } }] },
     });
     const manager = 'namespaces/openshift-ovn-kubernetes';
     const bodies: Readonly<Record<string, object>> = {
-      'sluice/configmaps': { items: [{ data: { SLUICE_FRR_NAMESPACE: 'frr' } }] },
+      'sluice/configmaps/settings': { data: { SLUICE_FRR_NAMESPACE: 'frr' } },
       'sluice/pods': {
         items: [pod('w', 'watcher', ['watcher'], 'watcher'), pod('n', 'nats', ['nats', 'reload'])],
       },
