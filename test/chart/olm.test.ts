@@ -2,16 +2,17 @@
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseYaml } from '../../adapters/yaml.ts';
+import { parseYaml, parseYamlDocuments } from '../../adapters/yaml.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { helm3, objectsIn, type Rendered } from '../../dev/controlplane/helm.ts';
 import { type BundleFiles, bundleOf, values } from '../../tools/chart/olm.ts';
+import { documentedBlock } from '../e2e/documented.ts';
 
 // oxlint-disable-next-line no-explicit-any -- objects of any kind are read here
 type Any = any;
 
 /** The kinds that OLM accepts besides ClusterServiceVersions and CRDs. */
-const taken = ['ConfigMap', 'Service', 'ServiceAccount', 'PodDisruptionBudget'];
+const taken = ['Service', 'ServiceAccount', 'PodDisruptionBudget'];
 
 describe('the bundle for OLM', () => {
   let files: BundleFiles = {};
@@ -29,6 +30,36 @@ describe('the bundle for OLM', () => {
     assert.deepEqual(there.sort(), Object.keys(files).sort());
     for (const [path, text] of Object.entries(files))
       assert.equal(readFileSync(join(repository, 'olm', path), 'utf8'), text, path);
+  });
+
+  it('agrees with the catalog, and with the Subscription of the manual', () => {
+    const documentsIn = (text = ''): Any[] => parseYamlDocuments(text).map(({ value }) => value);
+    const [{ name, defaultChannel }, channel] = documentsIn(files['catalog/sluice.yaml']);
+    const { annotations } = documentsIn(files['bundle/metadata/annotations.yaml'])[0];
+    const declared = (key: string) =>
+      annotations[`operators.operatorframework.io.bundle.${key}.v1`];
+    assert.deepEqual([name, channel.package], [declared('package'), name]);
+    assert.deepEqual([defaultChannel, channel.name], [declared('channels'), defaultChannel]);
+    const skipRange = csv.metadata.annotations['olm.skipRange'];
+    const { replaces, version, installModes } = csv.spec;
+    assert.deepEqual(channel.entries, [{ name: csv.metadata.name, replaces, skipRange }]);
+
+    const block = (words: string) => documentedBlock('docs/install/olm.md', words);
+    const [, manifests] = /<<EOF\n([^]*)^EOF/m.exec(block('kind: Subscription')) ?? [];
+    const [source, group, { spec }] = documentsIn(manifests);
+    assert.deepEqual([spec.name, spec.channel], [name, defaultChannel]);
+    assert.equal(spec.source, source.metadata.name);
+    assert.deepEqual(group.spec.targetNamespaces, [spec.sourceNamespace]);
+    assert.ok(installModes.some((mode: Any) => mode.type === 'OwnNamespace' && mode.supported));
+    assert.ok(block('VERSION=').includes(`VERSION=${version}\n`));
+  });
+
+  it('has no ConfigMap that an upgrade would reset, and needs none to start', () => {
+    assert.doesNotMatch(Object.values(files).join('\n'), /^kind: ConfigMap$/m);
+    const deployments = JSON.stringify(csv.spec.install.spec.deployments);
+    const references = deployments.match(/"configMap(Ref|KeyRef)?":\{[^}]*\}/g) ?? [];
+    assert.equal(references.length, 6);
+    for (const reference of references) assert.match(reference, /"optional":true/);
   });
 
   it('has the components of the chart, with their command lines', () => {
@@ -127,7 +158,7 @@ describe('the bundle for OLM', () => {
 
   it('has nothing that OLM rejects, and names no namespace', () => {
     const plain = Object.keys(files).filter((path) =>
-      /\.(configmap|service|serviceaccount|poddisruptionbudget)\.yaml$/.test(path),
+      /\.(service|serviceaccount|poddisruptionbudget)\.yaml$/.test(path),
     );
     for (const path of plain) {
       const { kind, metadata } = parseYaml(files[path] ?? '') as Any;
@@ -139,9 +170,9 @@ describe('the bundle for OLM', () => {
     assert.match(record, /"SLUICE_PODS","value":"\$\(POD_NAMESPACE\)\/sluice"/);
   });
 
-  it('refers only to objects that it contains', () => {
+  it('leaves out only the ConfigMaps of the chart', () => {
     const left = new Set(rendered.all.map(({ kind }) => kind));
-    for (const kind of [...taken, 'Deployment', 'Pod']) left.delete(kind);
+    for (const kind of [...taken, 'Deployment', 'Pod', 'ConfigMap']) left.delete(kind);
     for (const kind of ['Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding'])
       left.delete(kind);
     assert.deepEqual([...left], []);

@@ -20,7 +20,7 @@ interface Container {
   readonly name: string;
   readonly command: readonly string[];
   readonly env?: readonly Variable[];
-  readonly envFrom?: readonly { readonly configMapRef: { readonly name: string } }[];
+  readonly envFrom?: readonly { readonly configMapRef: Reference }[];
   readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
   readonly resources: { readonly limits: { readonly memory: string } };
   readonly startupProbe: { readonly httpGet: { readonly path: string } };
@@ -29,6 +29,11 @@ interface Container {
     readonly allowPrivilegeEscalation: boolean;
     readonly capabilities: { readonly drop: readonly string[] };
   };
+}
+
+interface Reference {
+  readonly name: string;
+  readonly optional?: boolean;
 }
 
 interface Variable {
@@ -47,7 +52,7 @@ interface Volume {
     readonly items?: readonly { key: string }[];
     readonly optional?: boolean;
   };
-  readonly configMap?: { readonly name: string };
+  readonly configMap?: Reference;
   readonly emptyDir?: object;
 }
 
@@ -217,8 +222,7 @@ async function mount(
 }
 
 export async function filesOf({ plane, namespace }: PodPlace, volume?: Volume): Promise<Strings> {
-  if (volume?.configMap)
-    return (await objectOf(plane.api, namespace, 'configmaps', volume.configMap.name)) ?? {};
+  if (volume?.configMap) return configMapOf(plane.api, namespace, volume.configMap);
   if (!volume?.secret) return {};
   const path = `/api/v1/namespaces/${namespace}/secrets/${volume.secret.secretName}`;
   if (volume.secret.optional && (await plane.api.call('GET', path)).status === 404) return {};
@@ -229,6 +233,12 @@ export async function filesOf({ plane, namespace }: PodPlace, volume?: Volume): 
 
 const objectOf = async (api: Api, namespace: string, kind: string, name: string) =>
   (await api.get(`/api/v1/namespaces/${namespace}/${kind}/${name}`)).data as Strings | undefined;
+
+async function configMapOf(api: Api, namespace: string, { name, optional }: Reference) {
+  const path = `/api/v1/namespaces/${namespace}/configmaps/${name}`;
+  if (optional && (await api.call('GET', path)).status === 404) return {};
+  return (await objectOf(api, namespace, 'configmaps', name)) ?? {};
+}
 
 /** The decoded data of a Secret. */
 export async function secretOf(api: Api, namespace: string, name: string): Promise<Strings> {
@@ -245,7 +255,7 @@ export async function environment(
 ): Promise<Strings> {
   const all: Record<string, string> = {};
   for (const { configMapRef } of envFrom)
-    Object.assign(all, await objectOf(plane.api, namespace, 'configmaps', configMapRef.name));
+    Object.assign(all, await configMapOf(plane.api, namespace, configMapRef));
   for (const { name, value, valueFrom } of env) {
     const ref = valueFrom?.secretKeyRef;
     const secret = ref && (await secretOf(plane.api, namespace, ref.name))[ref.key];

@@ -30,13 +30,15 @@ export const values: Values = {
   runAsUser: null,
 };
 
+const CHANNEL: string = 'alpha';
+
 const mediaTypes = {
   'operators.operatorframework.io.bundle.mediatype.v1': 'registry+v1',
   'operators.operatorframework.io.bundle.manifests.v1': 'manifests/',
   'operators.operatorframework.io.bundle.metadata.v1': 'metadata/',
   'operators.operatorframework.io.bundle.package.v1': 'sluice',
-  'operators.operatorframework.io.bundle.channels.v1': 'alpha',
-  'operators.operatorframework.io.bundle.channel.default.v1': 'alpha',
+  'operators.operatorframework.io.bundle.channels.v1': CHANNEL,
+  'operators.operatorframework.io.bundle.channel.default.v1': CHANNEL,
   'com.redhat.openshift.versions': 'v4.21',
 };
 
@@ -56,17 +58,32 @@ export async function bundleOf(helm: Helm): Promise<BundleFiles> {
     owned.map((text) => parseYaml(text)),
     examples(),
   );
-  const plain = ['ConfigMap', 'Service', 'PodDisruptionBudget'].flatMap((kind) =>
-    rendered.of(kind),
-  );
+  // The ConfigMaps are the administrator's, because OLM resets what a bundle has at each upgrade.
+  const plain = ['Service', 'PodDisruptionBudget'].flatMap((kind) => rendered.of(kind));
   return {
     'bundle/manifests/sluice.clusterserviceversion.yaml': yaml(csv),
     ...Object.fromEntries(crds.map((name, index) => [crdFile(name), owned[index] ?? ''])),
     ...Object.fromEntries(plain.map((object) => [fileOf(object), yaml(withoutHelm(object))])),
     'bundle/metadata/annotations.yaml': yaml({ annotations: mediaTypes }),
     'bundle.Dockerfile': dockerfile(),
+    'catalog/sluice.yaml': catalogOf(appVersion),
     'publisher-policies.yaml': await publisherPolicies(helm, rendered),
   };
+}
+
+/** The package and its channel. `opm render` adds the bundle. */
+function catalogOf(version: string): string {
+  const entry = {
+    name: `sluice.v${version}`,
+    replaces: `sluice.v${PREVIOUS_VERSION}`,
+    skipRange: `<${version}`,
+  };
+  return [
+    { schema: 'olm.package', name: 'sluice', defaultChannel: CHANNEL },
+    { schema: 'olm.channel', package: 'sluice', name: CHANNEL, entries: [entry] },
+  ]
+    .map(yaml)
+    .join('---\n');
 }
 
 /**
@@ -154,17 +171,14 @@ function dockerfile(): string {
 const description = `Sluice is the egress control plane of a cluster with OVN-Kubernetes. It assigns
 egress IPs to nodes and keeps pod networks routed over BGP, on bare metal and on AWS.
 
-**Before you install it**, you need:
+**Before you install it**, follow \`docs/install/olm.md\` in Sluice's repository. It creates what
+this bundle cannot contain:
 
-* a NATS server with JetStream, version 2.12 or newer
-* the Secrets \`sluice-nats-watcher\`, \`-assigner\`, \`-bgp\`, \`-aws-sync\` and \`-publisher\`,
-  with the keys \`username\` and \`password\`
-* the Secret \`sluice-nats-ca\` with the key \`ca.crt\`
-* the objects in \`olm/publisher-policies.yaml\` of Sluice's repository: the admission policies
-  that limit the publisher, and the rights that assist and a BGPRouting with \`networkRef\` need
+* NATS, with a Secret for each component and the Secret \`sluice-nats-ca\`
+* the ConfigMaps \`sluice-config\`, \`sluice-probes\` and \`sluice-log\`, which upgrades keep
+* the admission policies that limit the publisher, and the rights that it has only under those
 
-In \`spec.config.env\` of the Subscription, set \`NATS_URL\` to the address of NATS, and on
-OpenShift set \`SLUICE_TAKE_OVER\` to \`assist\`. The Helm chart of Sluice includes NATS.
+The Helm chart of Sluice installs all of this in one step.
 `;
 
 /**
@@ -251,8 +265,17 @@ function deploymentOf({ metadata, spec }: Any): object {
   copy.template.metadata.labels['app.kubernetes.io/managed-by'] = 'olm';
   for (const container of copy.template.spec.containers)
     container.env = container.env.map(withoutChart).flatMap(withNamespace);
+  for (const reference of configMapsIn(copy.template.spec)) reference.optional = true;
   return { name: metadata.name, label: copy.selector.matchLabels, spec: copy };
 }
+
+/** OLM deletes those that a bundle up to 0.9.0 has brought, and that must stop no pod. */
+const configMapsIn = ({ containers, volumes = [] }: Any): Any[] => [
+  ...containers.flatMap(({ envFrom = [] }: Any) =>
+    envFrom.flatMap((one: Any) => one.configMapRef ?? []),
+  ),
+  ...volumes.flatMap((volume: Any) => volume.configMap ?? []),
+];
 
 /** No hook restores labels here, so the publisher does. And no chart has brought its policy. */
 const withoutChart = (variable: Any): Any =>

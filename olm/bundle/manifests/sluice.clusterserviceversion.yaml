@@ -117,17 +117,14 @@ spec:
     Sluice is the egress control plane of a cluster with OVN-Kubernetes. It assigns
     egress IPs to nodes and keeps pod networks routed over BGP, on bare metal and on AWS.
 
-    **Before you install it**, you need:
+    **Before you install it**, follow `docs/install/olm.md` in Sluice's repository. It creates what
+    this bundle cannot contain:
 
-    * a NATS server with JetStream, version 2.12 or newer
-    * the Secrets `sluice-nats-watcher`, `-assigner`, `-bgp`, `-aws-sync` and `-publisher`,
-      with the keys `username` and `password`
-    * the Secret `sluice-nats-ca` with the key `ca.crt`
-    * the objects in `olm/publisher-policies.yaml` of Sluice's repository: the admission policies
-      that limit the publisher, and the rights that assist and a BGPRouting with `networkRef` need
+    * NATS, with a Secret for each component and the Secret `sluice-nats-ca`
+    * the ConfigMaps `sluice-config`, `sluice-probes` and `sluice-log`, which upgrades keep
+    * the admission policies that limit the publisher, and the rights that it has only under those
 
-    In `spec.config.env` of the Subscription, set `NATS_URL` to the address of NATS, and on
-    OpenShift set `SLUICE_TAKE_OVER` to `assist`. The Helm chart of Sluice includes NATS.
+    The Helm chart of Sluice installs all of this in one step.
   version: 0.10.0
   replaces: sluice.v0.9.0
   maturity: alpha
@@ -280,6 +277,7 @@ spec:
                     envFrom:
                       - configMapRef:
                           name: sluice-config
+                          optional: true
                     env:
                       - name: NATS_URL
                         value: tls://sluice-nats:4222
@@ -445,6 +443,7 @@ spec:
                     envFrom:
                       - configMapRef:
                           name: sluice-config
+                          optional: true
                     env:
                       - name: NATS_URL
                         value: tls://sluice-nats:4222
@@ -610,6 +609,7 @@ spec:
                     envFrom:
                       - configMapRef:
                           name: sluice-config
+                          optional: true
                     env:
                       - name: NATS_URL
                         value: tls://sluice-nats:4222
@@ -776,6 +776,7 @@ spec:
                     envFrom:
                       - configMapRef:
                           name: sluice-config
+                          optional: true
                     env:
                       - name: NATS_URL
                         value: tls://sluice-nats:4222
@@ -950,6 +951,7 @@ spec:
                     envFrom:
                       - configMapRef:
                           name: sluice-config
+                          optional: true
                     env:
                       - name: NATS_URL
                         value: tls://sluice-nats:4222
@@ -1037,6 +1039,7 @@ spec:
                   - name: probes
                     configMap:
                       name: sluice-probes
+                      optional: true
       permissions:
         - serviceAccountName: sluice-assigner
           rules: []

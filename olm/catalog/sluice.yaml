@@ -1,0 +1,13 @@
+# Made by `make chart`.
+schema: olm.package
+name: sluice
+defaultChannel: alpha
+---
+# Made by `make chart`.
+schema: olm.channel
+package: sluice
+name: alpha
+entries:
+  - name: sluice.v0.10.0
+    replaces: sluice.v0.9.0
+    skipRange: <0.10.0
