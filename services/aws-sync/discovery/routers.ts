@@ -2,6 +2,7 @@
 import { contains, parseAddress, parseCidr } from '../../../core/address.ts';
 import { HOSTNAME, type Labels, ZONE } from '../../../core/annotations.ts';
 import type { CloudInstance } from '../../../core/cloud-port.ts';
+import type { InterfaceChange } from '../../../core/events/aws.ts';
 import type { AwsScope, BgpConfig } from '../../../core/events/bgp.ts';
 import { traitsOf } from '../../../core/events/clouds.ts';
 import type { Node } from '../../../core/events/fact.ts';
@@ -155,6 +156,14 @@ export const isScoped = (node: Node, config: BgpConfig, scope: AwsScope): boolea
   (scope.forwardingNodeSelector !== undefined &&
     hasLabels(node, scope.forwardingNodeSelector.matchLabels));
 
+/** The checks that aws-sync has turned off, and those that it has failed to turn on again. */
+export const unrestoredChanges = ({ interfaceChanges }: State): readonly InterfaceChange[] =>
+  [...interfaceChanges.values()]
+    .filter(({ change, result }) => change.sourceDestCheck === 'off' || !isSettled(result))
+    .map(({ change }) => change);
+
+const isSettled = (result: string): boolean => result === 'done' || result === 'gone';
+
 /** The instances of all managed nodes, and those whose check may have to be restored. */
 export function instancesToDiscover(
   state: State,
@@ -169,8 +178,7 @@ export function instancesToDiscover(
     if (named?.cloud === traits.cloud) ids.add(named.id);
   }
   if (scope?.restoreSourceDestCheck === true)
-    for (const { change } of state.interfaceChanges.values())
-      if (change.sourceDestCheck === 'off' && traitsOf(change.region).cloud === traits.cloud)
-        ids.add(change.instance);
+    for (const change of unrestoredChanges(state))
+      if (traitsOf(change.region).cloud === traits.cloud) ids.add(change.instance);
   return [...ids].sort();
 }

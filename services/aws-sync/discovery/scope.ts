@@ -6,6 +6,7 @@ import { endsSessions } from '../../../core/kube-object.ts';
 import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import type { State } from '../state.ts';
 import type { Region } from './region.ts';
+import { unrestoredChanges } from './routers.ts';
 
 export type Mode =
   /** The watcher has not reported everything yet, so nothing may be changed. */
@@ -139,11 +140,9 @@ export function regionsOf(state: State, mode: Mode): readonly string[] {
   if (mode.kind !== 'keep' && mode.kind !== 'clean') return [];
   const recorded = recordedPeers(state).map(({ region }) => region);
   const own = mode.config.aws?.region ?? '';
-  const changed = [...state.interfaceChanges.values()].filter(
-    ({ change, result }) => mode.kind === 'clean' && change.sourceDestCheck === 'off' && result,
-  );
-  const restored = mode.config.aws?.restoreSourceDestCheck === true ? changed : [];
-  const all = [own, ...recorded, ...restored.map(({ change }) => change.region)];
+  const restores = mode.kind === 'clean' && mode.config.aws?.restoreSourceDestCheck === true;
+  const restored = restores ? unrestoredChanges(state) : [];
+  const all = [own, ...recorded, ...restored.map(({ region }) => region)];
   return [...new Set(all)].filter((name) => name !== '').sort();
 }
 

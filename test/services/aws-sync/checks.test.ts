@@ -99,6 +99,19 @@ describe('the source/destination check', () => {
     assert.equal(calls(s, CALL), 4);
   });
 
+  it('is restored later if AWS refuses the first attempt', async () => {
+    const s = scene({ aws: { restoreSourceDestCheck: true } });
+    const machine = s.made.nodes[0] ?? assert.fail('no node');
+    await s.bench.run(MINUTE);
+    s.bench.aws.deny(CALL);
+    s.bench.observe(node('worker-0', machine, { labels: {} }));
+    await s.bench.run(3 * MINUTE);
+    assert.ok(isOff(s, machine.eni));
+    s.bench.aws.allow(CALL);
+    await s.bench.run(3 * MINUTE);
+    assert.equal(isOff(s, machine.eni), false);
+  });
+
   it('delays new peers while the permission for it is missing', async () => {
     const s = scene();
     s.bench.aws.deny(CALL);
