@@ -111,6 +111,17 @@ describe('aws-sync, for a deleted CUDNBgpConfig', () => {
     s.bench.aws.check();
   });
 
+  it('keeps the peers for a routing, also after the loss of the log', async () => {
+    const s = scene();
+    s.bench.observe(routing);
+    await s.bench.run(MINUTE);
+    s.edit({ deleting: true });
+    s.bench.forget(...s.bench.facts);
+    await s.bench.run(10 * MINUTE);
+    assert.equal(calls(s, 'DeleteRouteServerPeer'), 0);
+    assert.equal(living(s).length, 6);
+  });
+
   it('creates no peer for a routing that is created during the deletion', async () => {
     const s = scene();
     await s.bench.run(MINUTE);

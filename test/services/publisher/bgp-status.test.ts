@@ -154,6 +154,24 @@ describe('a CUDNBgpConfig in AWS', () => {
   });
 });
 
+describe('the status of a BGPRouting with a networkRef', () => {
+  it('names the network and the RouteAdvertisements', async () => {
+    const bench = routingHarness();
+    const { uid } = bench.model.put('bgproutings', {
+      apiVersion: 'networking.openshift.io/v1beta1',
+      kind: 'BGPRouting',
+      metadata: { name: 'prod' },
+      spec: { networkRef: { name: 'vms' } },
+    }).metadata;
+    const networkRef = { name: 'vms', uid: 'uid-vms', role: 'Primary', topology: 'Layer2' };
+    const given = { api: 'v1beta1', networkRef, routeAdvertisementsRef: 'bgp-vms' } as const;
+    await bench.append('bgp', routingDecided(uid, 'Ready', [ready], given));
+    const { status } = bench.model.get('bgproutings', 'prod');
+    assert.deepEqual(status.networkRef, networkRef);
+    assert.deepEqual(status.routeAdvertisementsRef, { name: 'bgp-vms' });
+  });
+});
+
 describe('the finalizer of a CUDNBgpRouting', () => {
   const prod = ({ model }: PublisherHarness): Json => model.get('cudnbgproutings', 'prod');
   const created = condition('CUDNCreated', 'True', 'Created');
