@@ -50,6 +50,7 @@ export function decide(state: State): Output<never> {
   const { step } = cycle;
   if (step === undefined && adoptReading(state, shownReading(state))) return unfinished();
   const steeredCount = state.steered.size;
+  const nodeCount = state.nodes.size;
   const labelsMs = step === undefined ? steerLabels(state) : Infinity;
   const events = step === undefined ? emitNodeDecisions(state) : steps[step](state);
   state.hasEmitted ||= events.length > 0;
@@ -57,8 +58,9 @@ export function decide(state: State): Output<never> {
   const claimed = decideClaims(state);
   state.hasEmitted ||= claimed.events.length > 0;
   const wakeAtMs = Math.min(state.timers.nextMs, labelsMs, claimed.wakeAtMs);
-  // A replay without this call would still steer the nodes that it has let go.
-  const dependsOnTime = claimed.dependsOnTime === true || state.steered.size < steeredCount;
+  // A replay without this call would still know or steer the nodes that it has let go.
+  const hasLetGo = state.steered.size < steeredCount || state.nodes.size < nodeCount;
+  const dependsOnTime = claimed.dependsOnTime === true || hasLetGo;
   return { ...claimed, events: [...events, ...claimed.events], wakeAtMs, dependsOnTime };
 }
 

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import * as plan from './plan.ts';
 import { KNOWN_SEEDS, seedsByTurns, within } from './search.ts';
+import { simulate } from './simulate.ts';
 import { seedsOf, subjects } from './subjects.ts';
 
 const rounds = (search: number, count: number): readonly number[] => [
@@ -42,4 +43,20 @@ describe('the search for bugs', () => {
     for (const item of within(1, 'abcde', () => begun.length * 25_000)) begun.push(item);
     assert.deepEqual(begun, ['a', 'b', 'c']);
   });
+
+  const harmless = [
+    ['a drained router stays for one neighbor', 5_731_243, [1, 2, 3]],
+    ['the spare router is deleted during an edit', 5_613_428, [2, 3, 4, 6]],
+    [
+      'a node that was drained is replaced under its name',
+      1_913_427,
+      [3, 4, 6, 8, 11, 14, 18, 19, 20],
+    ],
+  ] as const;
+  for (const [story, seed, steps] of harmless)
+    it(`gives no false alarm when ${story}`, async function () {
+      this.timeout(60_000);
+      const { failure } = await simulate(plan.planOf(seed, new Set(steps)));
+      assert.equal(failure, undefined);
+    });
 });

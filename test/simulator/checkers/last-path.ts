@@ -1,12 +1,14 @@
 /**
  * At any time, by the router's table: Sluice takes a network's last path only where the change
- * allows nothing else, and then `plan` has exited with 2.
+ * allows nothing else. Then `plan` has exited with 2, or the spare was deleted after the edit and
+ * not replaced in time.
  */
 import { bgpPlanOf, missingForBgpPlan } from '../../../analysis/plan.ts';
 import { Snapshot } from '../../../analysis/snapshot.ts';
 import { serviceNames } from '../../../core/events/event.ts';
 import { editOf } from '../../../core/rollout.ts';
 import { POLL_MS } from '../../../dev/emulators/frrk8s/speaker.ts';
+import { REPLACEMENT_MS } from '../../../services/bgp/rollout/progress.ts';
 import type { Checker } from '../checker.ts';
 import type { Append } from '../log-server.ts';
 import { NOT_READY_AFTER_MS } from '../rollouts/fleet.ts';
@@ -50,6 +52,8 @@ export function lastPath(): Checker {
       if (!isLost) return;
       if (isAnnounced) state.sometimes('plan announced the loss of the only path');
       else if (hasPathJustFailed(state)) state.sometimes('the last path died with its router');
+      else if (hasNoSpare(state) && isSpareUnreplaced(state, editedMs))
+        state.sometimes('the only router took its turn after its spare was deleted');
       else if (hasNoSpare(state))
         state.fail(NAME, 'the only path is gone, and plan did not say so');
       else state.fail(NAME, 'the router has no route, although the cluster has a second path');
@@ -77,6 +81,12 @@ function hasNoSpare(state: Simulation): boolean {
       ...zones.flatMap((zone) => [zone.remoteASN, zone.secondASN]),
     ].join();
   return routers.length === 1 && history.some((old) => sessionsOf(old) !== sessionsOf(settings));
+}
+
+function isSpareUnreplaced(state: Simulation, editedMs: number): boolean {
+  const deletion = stepsSoFar(state).findLast(({ kind }) => kind === 'old router deleted');
+  if (deletion === undefined || deletion.atMs < editedMs) return false;
+  return state.scheduler.nowMs >= deletion.atMs + REPLACEMENT_MS;
 }
 
 /** Whether `sluice plan` would have withheld exit code 0, a moment before this edit. */

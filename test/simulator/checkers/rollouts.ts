@@ -12,6 +12,7 @@ import {
   hasCurrentSettings,
   isCurrent,
   layer2Prefixes,
+  nextHopsAt,
   nextHopsOf,
   outageEndMs,
   stepsSoFar,
@@ -134,7 +135,7 @@ const transients: readonly Transient[] = [
   },
   {
     name: 'anytime-drain-withdraws',
-    sentence: 'is drained and still a next hop, beside one that could take over',
+    sentence: 'is drained and still a next hop, although each neighbor could do without it',
     ended: 'a drained router left',
     // Only a report shows that the other one works.
     limitMs: 240_000,
@@ -144,9 +145,14 @@ const transients: readonly Transient[] = [
       if (!drained.has(node) || !hops.has(node)) return false;
       const hasAll = (other: string) =>
         layer2Prefixes(state).every((prefix) => nextHopsOf(state, prefix).has(other));
-      return [...hops].some(
-        (other) => !drained.has(other) && isCurrent(state, other) && hasAll(other),
+      const spares = new Set(
+        hops.values().filter((one) => !drained.has(one) && isCurrent(state, one) && hasAll(one)),
       );
+      const isNeededAt = (neighbor: string): boolean => {
+        const hopsThere = nextHopsAt(state, neighbor);
+        return hopsThere.has(node) && hopsThere.isDisjointFrom(spares);
+      };
+      return spares.size > 0 && !neighborsOfUndrained(state).some(isNeededAt);
     },
   },
   {
@@ -157,6 +163,14 @@ const transients: readonly Transient[] = [
     isSo: (state, node) => hasSession(state, node) && nextHopsOf(state).size === 0,
   },
 ];
+
+/** The endpoints of a cloud feed one table, so none of them is judged by itself. */
+function neighborsOfUndrained(state: Simulation): readonly string[] {
+  if (state.shape.routing !== 'named') return [];
+  const { settings, routers, drained } = administratorOf(state);
+  const served = new Set(routers.filter((node) => !drained.has(node)).map(zoneOf));
+  return settings.zones.filter(({ name }) => served.has(name)).flatMap((zone) => zone.neighbors);
+}
 
 function endsInTime(transient: Transient): Checker {
   const { name, sentence, ended, limitMs } = transient;
