@@ -1,4 +1,4 @@
-/** The clock of this machine: the only place that reads the time or waits for it. */
+/** The clock of this machine, for code that gets its time from a `Clock`. */
 import type { Clock } from '../core/ports.ts';
 
 /** Node turns a longer timeout into 1 ms, so a longer sleep is slept in parts. */
