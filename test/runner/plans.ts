@@ -96,11 +96,12 @@ const longSearches: readonly string[] = [
 /** Each further feature on real servers. */
 const features: readonly string[] = [
   'servers/cluster/{beside-assist,beside-pools,bgp-ready,cloud,direct,drain,first-write}.test.ts',
-  'servers/cluster/plan-appliers.test.ts',
+  'servers/{examples,guides,two-apis}.test.ts',
+  'servers/cluster/{plan-appliers,policies,takeover,crds-*}.test.ts',
   'servers/cluster/{api-rollout,claims,claims-restore,nats,probes,replicas,shadow}.test.ts',
   'servers/advice/**',
   'servers/clouds/moves.test.ts',
-  'servers/cli/{pools-webhook,sluice,support-bundle-process,tail-follow}.test.ts',
+  'servers/cli/{page,pools-webhook,sluice,support-bundle-process,tail-follow}.test.ts',
 ];
 
 /** The faults for which Sluice has its own clients of NATS and Kubernetes (ADR 5, ADR 17). */
@@ -137,7 +138,9 @@ const more: Plan = {
     'simulator/{incidents,session-incidents}.test.ts',
     ...longSearches,
     ...endToEnd,
-    '{chart,servers/dev,attack,contract}/**',
+    '{chart,attack,contract}/**',
+    // The README promises these two. The other tools for development are tested each week.
+    'servers/dev/{demo,up}.test.ts',
     'compatibility/alert-labels.test.ts',
     ...features,
     ...clientFaults,
@@ -148,8 +151,6 @@ const more: Plan = {
     'test/servers/cluster/claims-restore.test.ts':
       /gives a namespace|in a new cluster|Flux|all keys/,
     'test/contract/pools.test.ts': /webhook is down|publisher are down|until that returns/,
-    // The settings of the benchmarks fill both processors for minutes.
-    'test/servers/dev/make-settings.test.ts': /^(?!.*takes effect: make bench)/,
   },
   after: ['test', 'test-shipped'],
   maySkip: true,
