@@ -57,7 +57,7 @@ describe('the page on OLM', function () {
     const tools = [...(await findTools(['kubectl', 'helm'])).values()].map(dirname);
     const { kubeconfig, folder, api } = system.plane;
     const PATH = [...tools, projectPath()].join(':');
-    env = { PATH, KUBECONFIG: kubeconfig, HOME: folder, REGISTRY: 'registry.example' };
+    env = { PATH, KUBECONFIG: kubeconfig, HOME: folder, IMAGES: 'registry.example' };
     await api.apply(nodeObject('worker-1', 1, { labels: { [EGRESS_ASSIGNABLE]: '' } }));
     await createAll(api, [clusterManager('ovn-kubernetes')]);
     builtIn = new ClusterManager(kubeconfig, { probing: 'off' });
@@ -152,7 +152,7 @@ describe('the page on OLM', function () {
     assert.equal(await aboutConfigMaps(), undefined);
   });
 
-  it('leaves a way in the Subscription in force without the ConfigMaps, also for check', async () => {
+  it('keeps the way of the Subscription without the ConfigMaps, also for check', async () => {
     await shell('kubectl -n sluice delete configmap sluice-config sluice-probes sluice-log');
     await playOlm({ SLUICE_TAKE_OVER: 'assist', SLUICE_PROBES: 'off' });
     assert.deepEqual(await problems(), []);
