@@ -54,7 +54,7 @@ describe('each move and each lost address is in exactly one incident', () => {
   };
   for (const [where, first] of Object.entries(firstSeeds))
     it(where, async function () {
-      const count = seeds(40, 4);
+      const count = seeds(40, 8);
       this.timeout(TIMEOUT_MS + count * 10_000);
       let departures = 0;
       for (let seed = first; seed < first + count; seed++) {
