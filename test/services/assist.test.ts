@@ -341,6 +341,21 @@ describe('assist', () => {
       assert.equal(/no right on nodes; set the label yourself/.test(summaries.join()), isLeft);
     });
 
+  for (const [status, isRefusal] of [
+    [403, true],
+    [422, true],
+    [503, false],
+  ] as const)
+    it(`warns of a refused label at status ${status}: ${isRefusal}`, async () => {
+      await begin('a', 'b');
+      const answer = { status, body: undefined, message: 'not now', retryAfterMs: 0 };
+      world.cluster.fault = ({ method, path }) =>
+        method === 'PATCH' && path.startsWith(NODES) ? answer : undefined;
+      await cut('a');
+      assert.equal(labelsIn(world), 'a b');
+      assert.equal(reasonsIn(world).includes('WriteRefused'), isRefusal);
+    });
+
   it('returns no label in shadow mode, even in the way never', async () => {
     world = assistWorld({ way: wayOf('never', 'shadow') });
     world.node('c', { annotations: { [REMOVED_LABEL]: '' } });

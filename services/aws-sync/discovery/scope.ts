@@ -130,10 +130,8 @@ export function recordedPeers(state: State): readonly RecordedPeer[] {
     if (isOpen && (state.inFlight.has(place) || listedMs < atMs + state.settings.times.lagMs))
       all.push({ region, server, endpoint, id, address });
   }
-  return all.sort((a, b) => compare(a.endpoint, b.endpoint) || compare(a.address, b.address));
+  return all;
 }
-
-const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** The region of the spec, and those that still have resources of ours, sorted. */
 export function regionsOf(state: State, mode: Mode): readonly string[] {

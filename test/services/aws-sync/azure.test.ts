@@ -45,6 +45,8 @@ describe('aws-sync on Azure', () => {
         })),
       ],
     );
+    const report = bench.events.findLast(({ event }) => event.kind === 'NeighborsObserved');
+    assert.equal(report?.summary, '2 neighbors in 1 group');
   });
 
   it('does not recall at a restart a connection that it made and somebody deleted', async () => {
@@ -176,6 +178,18 @@ describe('aws-sync on Azure', () => {
     bench.edit({ deleting: true });
     await bench.run(20_000);
     assert.deepEqual([bench.connections, bench.peerWrites.length], [[], 3]);
+  });
+
+  it('gives the deleted BGPCloudConfiguration as the reason of each deletion', async () => {
+    const bench = await ready();
+    const before = bench.events.length;
+    bench.edit({ deleting: true });
+    await bench.run(15 * MINUTE);
+    const reasons = bench.events
+      .slice(before)
+      .flatMap(({ event }) => (event.kind === 'PeerIntended' ? [event.because] : []));
+    const reason = 'the BGPCloudConfiguration no longer needs Azure resources';
+    assert.deepEqual(reasons, [reason, reason, reason]);
   });
 
   it('puts back a connection that was deleted by hand', async () => {

@@ -63,6 +63,25 @@ describe('another writer', () => {
     assert.ok((await bench.until(isReverted, 90_000)) < 90_000, 'reverted within 90 s');
   });
 
+  it('that insists keeps no address that is not in the spec, even beside ours', async () => {
+    const bench = await settled();
+    await fight(bench, 20_000);
+    bench.model.setItems('web', [...ours, item('192.0.2.9', 'n2')]);
+    await bench.rest();
+    assert.deepEqual(bench.items(), ours);
+  });
+
+  it('that writes what Sluice could not does not make the same outage news again', async () => {
+    const bench = await openBench(['web']);
+    bench.fault = () => ({ status: 0, body: undefined, message: 'no answer', retryAfterMs: 0 });
+    await bench.assign('web', ours);
+    await bench.pass(10_000);
+    bench.model.setItems('web', ours);
+    await bench.pass(60_000);
+    assert.equal(bench.model.mark('web'), '');
+    assert.equal(bench.summaries('could not write').length, 1);
+  });
+
   it('does not delay a new decision', async () => {
     const bench = await settled();
     await fight(bench, 20_000);
