@@ -58,7 +58,9 @@ describe('the page on OLM', function () {
     const { kubeconfig, folder, api } = system.plane;
     const PATH = [...tools, projectPath()].join(':');
     env = { PATH, KUBECONFIG: kubeconfig, HOME: folder, IMAGES: 'registry.example' };
-    await api.apply(nodeObject('worker-1', 1, { labels: { [EGRESS_ASSIGNABLE]: '' } }));
+    // Assist leaves the label on the last node that has it.
+    for (const n of [1, 2])
+      await api.apply(nodeObject(`worker-${n}`, n, { labels: { [EGRESS_ASSIGNABLE]: '' } }));
     await createAll(api, [clusterManager('ovn-kubernetes')]);
     builtIn = new ClusterManager(kubeconfig, { probing: 'off' });
     await builtIn.restart();
