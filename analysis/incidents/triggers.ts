@@ -109,8 +109,10 @@ export class Triggers {
     return failure?.untilMs === Infinity && failure.isChange ? failure : undefined;
   }
 
+  /** Each new node begins as not ready. Once that is over, it explains nothing. */
   #until(object: string, atMs: number): readonly Period[] {
-    return this.#periods.get(object)?.filter((period) => period.atMs <= atMs) ?? [];
+    const begun = this.#periods.get(object)?.filter((period) => period.atMs <= atMs) ?? [];
+    return begun.filter(({ isChange, untilMs }) => isChange || untilMs > atMs);
   }
 
   #add(stored: StoredEvent): void {

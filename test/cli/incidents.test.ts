@@ -103,6 +103,23 @@ describe('incidents', () => {
         });
     });
 
+  it('the start of a new node is not the cause of what happens to it next', async () => {
+    const world = await begin('a takeover');
+    site.addNode('new');
+    site.setReady('new', false);
+    await world.advance(5_000);
+    site.setReady('new', true);
+    world.label('worker-4', false);
+    await site.until(() => site.on('new') === 25);
+    site.addNode('worker-1');
+    await world.advance(5_000);
+    world.label('new', false);
+    await site.until(() => site.on('worker-1') === 25);
+    await world.advance(5_000);
+    const causes = (await site.incidents()).map(({ cause }) => cause);
+    assert.deepEqual(causes, ['NodeRelabelled']);
+  });
+
   it('an address waits until the status has it on its new node', async () => {
     const world = await begin('a takeover', 'worker-1');
     await world.stop(['publisher']);
