@@ -32,16 +32,17 @@ export async function sluice(args: readonly string[], env: NodeJS.ProcessEnv): P
   return typeof code === 'number' ? code : 1;
 }
 
-/** The part of `sluice status` that is about BGP. */
+/** What `sluice status` says about BGP, and its table of sessions. */
 export async function bgpStatus(env: NodeJS.ProcessEnv): Promise<string> {
   const child = started(['status'], env, 'pipe');
   const all = child.stdout === null ? '' : await text(child.stdout);
   const lines = all.trimEnd().split('\n');
   const summary = lines.filter((line) => line.startsWith('BGP'));
   const from = lines.findIndex((line) => line.startsWith('ZONE'));
-  if (summary.length === 0 || from < 0)
+  const to = lines.indexOf('', from);
+  if (summary.length === 0 || from < 0 || to < 0)
     throw new Error(`sluice status has no part about BGP:\n${all}`);
-  return ['$ sluice status', ...summary, '…', ...lines.slice(from)].join('\n');
+  return ['$ sluice status', ...summary, '…', ...lines.slice(from, to)].join('\n');
 }
 
 /** The answer of `sluice why` and its table of nodes, without the events below them. */

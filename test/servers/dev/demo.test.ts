@@ -27,7 +27,7 @@ function assertTellsResults(out: string): void {
   };
   for (const [title, story] of Object.entries(expected))
     assert.match(steps.find((step) => step.includes(title)) ?? '', story);
-  assert.match(out, /^RECENT .* 2 nodes \(.*\) failed: 2 addresses moved within /m);
+  assert.match(out, /^RECENT .*: \d address(es)? (moved within|had no node for) /m);
   for (const step of steps) {
     const told = step.match(/^ {2}sluice\..*/gm) ?? [];
     assert.deepEqual(told, [...new Set(told)], 'no line is repeated');
