@@ -113,6 +113,12 @@ const clientFaults: readonly string[] = [
 /** A hosted runner has neither cgroup v1 for the kubelets, nor Debian's FRR and OVN. */
 const withKubeletsOrLab: readonly string[] = ['e2e/**', 'real/{bgp,egress,rollouts}/**'];
 
+/** Upgrades from these repeat what those from the releases before and after them show. */
+const middleReleases: readonly string[] = ['dbc25c0', '7f9ff4d', '22a8335', '179860f'];
+const otherReleases: RegExp = new RegExp(
+  `^${middleReleases.map((commit) => `(?!.*${commit})`).join('')}`,
+);
+
 const shipped: Plan = {
   isPinned: true,
   hasChecks: false,
@@ -123,7 +129,11 @@ const shipped: Plan = {
     'release/{image,notices,package,programs}.test.ts',
   ],
   without: ['compatibility/alert-labels.test.ts'],
-  titles: { 'test/release/programs.test.ts': /runs on Linux|runs the components/ },
+  titles: {
+    'test/chart/upgrade.test.ts': otherReleases,
+    'test/compatibility/claims.test.ts': otherReleases,
+    'test/release/programs.test.ts': /runs on Linux|runs the components/,
+  },
   tools: toolsOfUse().filter((name) => name !== 'helm4' && name !== 'promtool'),
   maySkip: true,
   seedShare: 1,
@@ -138,14 +148,18 @@ const more: Plan = {
     'simulator/{incidents,session-incidents}.test.ts',
     ...longSearches,
     ...endToEnd,
-    '{chart,attack,contract}/**',
+    '{chart,attack}/**',
+    // The other contracts run no Sluice, and test only the stand-in for OVN-Kubernetes.
+    'contract/{claims,pools,replaced-nodes,routings}.test.ts',
     // The README promises these two. The other tools for development are tested each week.
     'servers/dev/{demo,up}.test.ts',
     'compatibility/alert-labels.test.ts',
     ...features,
     ...clientFaults,
   ],
+  without: ['chart/upgrade.test.ts'],
   titles: {
+    'test/chart/install-commands.test.ts': /the built-in controller|hosted control plane/,
     'test/chart/pools-webhook.test.ts': /refuses it|installs it|with the|fails closed|changes to/,
     // The rest of this file restores 1,500 claims, for which kubectl alone needs five minutes.
     'test/servers/cluster/claims-restore.test.ts':
@@ -202,6 +216,7 @@ export const plans: Readonly<Record<string, Plan>> = {
   'test-long': {
     ...more,
     patterns: [...shipped.patterns, ...more.patterns],
+    without: [],
     titles: { ...shipped.titles, ...more.titles },
     after: ['test'],
   },
