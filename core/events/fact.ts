@@ -197,7 +197,7 @@ export type Fact =
       readonly suspect?: boolean;
       /** Only its agent answers, not its own address: it takes longer to notice that it is down. */
       readonly hostSilent?: boolean;
-      /** An unreachable node with this is not known to be dead. */
+      /** An unreachable node with this is not known to be dead. Another one has never answered. */
       readonly host?: HostState;
       /**
        * What the fact before this one said, or before the node became unreachable. The first fact

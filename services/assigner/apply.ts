@@ -249,7 +249,7 @@ function observeProbe(
   changeNode(state, name, cause, (node) => {
     node.probed = result?.reachable;
     node.suspect = result?.suspect ?? false;
-    node.host = result?.host;
+    node.host = result?.reachable === false ? result.host : undefined;
     node.reachableBecause = result?.because ?? '';
   });
 }

@@ -76,12 +76,13 @@ export class ProbedNode {
     this.#hostState = host;
     this.reachable = reachable;
     this.suspect = suspect;
-    this.hostAnswers = !hostSilent;
+    this.hostAnswers = reachable && host === 'unknown' ? undefined : !hostSilent;
   }
 
   get reported(): Reported | undefined {
     const { reachable, suspect, hostAnswers } = this;
-    const host = reachable === false ? this.#hostState : undefined;
+    const isHostUnheard = hostAnswers === undefined && this.#hostState === 'unknown';
+    const host = reachable === false || isHostUnheard ? this.#hostState : undefined;
     return reachable === undefined
       ? undefined
       : { reachable, suspect, hostSilent: hostAnswers === false, ...(host && { host }) };
@@ -212,6 +213,8 @@ export class ProbedNode {
     this.reachable = true;
     this.suspect = isSuspect;
     this.isPresumed = true;
+    // The next watcher must not believe that this host used to answer, and that a rack is lost.
+    if (this.host.result === 'silent') this.#hostState = 'unknown';
     this.because = 'was Ready while the prober was isolated';
   }
 
