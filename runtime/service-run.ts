@@ -94,7 +94,7 @@ class ServiceRun<State, Input, Action> {
     this.#state = service.initialState();
     this.#behind = new Set(service.subscribes);
     this.#rateLimiter = new RateLimiter(adapters.clock, adapters.paceMs ?? 0, signal);
-    this.#cycles = new CycleRecorder(service.subscribes);
+    this.#cycles = new CycleRecorder(service.subscribes, service.replayable === true);
     this.#timer = new Timer(adapters.clock, signal, () => inbox.put([]));
     this.#outbox = new Outbox({
       stream: service.name,
@@ -160,7 +160,7 @@ class ServiceRun<State, Input, Action> {
     }
     this.#stats.eventsRead++;
     this.#stats.processed.set(stored.stream, stored.sequence);
-    this.#cycles.advance(stored.stream, stored.sequence);
+    this.#cycles.advance(stored);
     const dated = datedBy(stored, this.#adapters.clock.nowMs());
     const mustWait = dated !== stored || this.#undated.length > 0;
     if (mustWait && this.#service.replayable === true) this.#undated.push(stored);

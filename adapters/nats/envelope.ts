@@ -8,7 +8,7 @@ import { readEnvelope, sluice } from '../../proto/gen/events.js';
 /** The content of the body. The message itself says where it is on the log. */
 export type EnvelopeContent = Pick<
   StoredEvent,
-  'event' | 'causes' | 'summary' | 'atMs' | 'positions' | 'emptyCycles' | 'rules'
+  'event' | 'causes' | 'summary' | 'atMs' | 'positions' | 'emptyCycles' | 'startPositions' | 'rules'
 >;
 
 type Arm = NonNullable<sluice.v1.Envelope['event']>;
@@ -59,6 +59,7 @@ export function encode({
   atMs,
   positions,
   emptyCycles,
+  startPositions,
   rules = RULES_VERSION,
 }: EnvelopeContent): Uint8Array {
   const envelope: object = {
@@ -67,6 +68,7 @@ export function encode({
     atMs,
     positions,
     emptyCycles,
+    startPositions,
     // Without positions, nothing can be replayed under any rules.
     rules: positions === undefined ? undefined : rules,
     [armOf(event.kind)]: event,
@@ -81,7 +83,7 @@ export function encode({
 export function decode(bytes: Uint8Array): EnvelopeContent | undefined {
   const opened = open(bytes);
   if (opened?.event === undefined || Object.values(opened.event).includes(null)) return undefined;
-  const { causes, summary, atMs, positions, emptyCycles, rules } = opened;
+  const { causes, summary, atMs, positions, emptyCycles, startPositions, rules } = opened;
   return {
     event: withoutRawText(withTodayValues(opened.event)),
     causes,
@@ -90,6 +92,7 @@ export function decode(bytes: Uint8Array): EnvelopeContent | undefined {
     // Only where it is given: most readers do not need it.
     ...(positions.length > 0 && { positions }),
     ...(emptyCycles.length > 0 && { emptyCycles }),
+    ...(startPositions.length > 0 && { startPositions }),
     ...(positions.length > 0 && rules !== RULES_VERSION && { rules }),
   };
 }

@@ -155,12 +155,19 @@ export class Comparison<State, Input, Action> {
     }
     this.#start = start;
     const [first] = this.#repeatableCycles(stored);
-    const positions = positionsOf(stored);
-    const from = first === undefined ? positions : withSequences(positions, first.positions);
+    const from = this.#startOf(stored, first);
     const replay = new Replay(this.#service, this.#cursors, from, ownIsNew, (first ?? stored).atMs);
     this.#replay = replay;
     this.#decide(replay, stored);
     return replay;
+  }
+
+  /** Up to there, the service had read only the last event of each subject. */
+  #startOf(stored: StoredEvent, first: EmptyCycle | undefined): Positions {
+    const positions = positionsOf(stored);
+    const start = stored.startPositions && withSequences(positions, stored.startPositions);
+    if (start !== undefined && (this.runs > 1 || this.isAhead(start))) return start;
+    return first === undefined ? positions : withSequences(positions, first.positions);
   }
 
   #decide(replay: Replay<State, Input, Action>, stored: StoredEvent): void {

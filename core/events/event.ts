@@ -53,6 +53,11 @@ interface Basis {
   readonly positions?: readonly Cause[];
   /** The cycles since its last event that changed its state, but emitted nothing. */
   readonly emptyCycles?: readonly EmptyCycle[];
+  /**
+   * Where a replay of its run begins, in the order of `positions`. Unset = at the first cycle,
+   * because it had read no subject twice until then.
+   */
+  readonly startPositions?: readonly number[];
   /** The version of the rules that it followed; unset = `RULES_VERSION`. */
   readonly rules?: number;
 }

@@ -59,4 +59,15 @@ describe('the search for bugs', () => {
       const { failure } = await simulate(plan.planOf(seed, new Set(steps)));
       assert.equal(failure, undefined);
     });
+
+  const mended = [
+    ['a watcher starts while most nodes were never heard', 579_901, new Set([27, 28, 29])],
+    ['an FRRConfiguration is deleted while bgp starts', 2_064_040, undefined],
+  ] as const;
+  for (const [story, seed, steps] of mended)
+    it(`finds no fault when ${story}`, async function () {
+      this.timeout(60_000);
+      const { failure } = await simulate(plan.planOf(seed, steps));
+      assert.equal(failure, undefined);
+    });
 });
