@@ -119,7 +119,6 @@ describeRealEgress('the manual', function (ground) {
 
   /** Otherwise the failures of worker-1 in all guides would be one incident. */
   async function forgetPast(): Promise<void> {
-    await run('until sluice why node/worker-1; do sleep 1; done');
     const log = await openLog({ servers: [system.plane.natsUrl], name: 'test' });
     await log.reset();
     await log.close();
@@ -137,10 +136,12 @@ describeRealEgress('the manual', function (ground) {
         namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'default' } },
       },
     };
-    await run('kubectl delete egressip --all');
+    await run(`
+      kubectl delete egressip --all
+      until kubectl get nodes -l k8s.ovn.org/egress-assignable | grep -q worker-1; do sleep 1; done
+    `);
     await forgetPast();
     const printed = await run(`
-      until kubectl get nodes -l k8s.ovn.org/egress-assignable | grep -q worker-1; do sleep 1; done
       kubectl label node worker-2 k8s.ovn.org/egress-assignable-
       echo '${JSON.stringify(web)}' | kubectl apply -f -
       kubectl wait egressip/web --for=jsonpath='{.status.items[0].node}'=worker-1
@@ -149,7 +150,8 @@ describeRealEgress('the manual', function (ground) {
     assert.ok(!printed.includes(FAILED), printed);
   }
 
-  for (const guide of ['assist', 'failover', 'event-log'])
+  // The history outlives a reset of the log, so the guide that prints it comes first.
+  for (const guide of ['event-log', 'assist', 'failover'])
     it(`shows a failover in ${guide}.md`, async () => {
       await placeWeb();
       for (const step of stepsOf(`docs/guide/${guide}.md`)) {
