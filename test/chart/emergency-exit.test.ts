@@ -10,6 +10,7 @@ import { commandsWith, shell } from './runbook.ts';
 const OVN = 'openshift-ovn-kubernetes';
 const WEBHOOK =
   '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/sluice-keeps-status';
+const MANAGER = `/apis/apps/v1/namespaces/${OVN}/deployments/ovnkube-control-plane`;
 const PUBLISHER = '/apis/apps/v1/namespaces/sluice/deployments/sluice-publisher';
 
 /** There is no kubelet, so a pod on a node stays Terminating, as on a dead one. */
@@ -54,31 +55,38 @@ describe('the emergency exit of pools', function () {
     };
   }
 
+  /** kubectl refuses a second restart within a second, so the mark of the last one is removed. */
+  async function runExit(program: string) {
+    const patch = { spec: { template: { metadata: { annotations: null } } } };
+    await system.plane.api.patch(MANAGER, patch);
+    return shell(system, exit, [program]);
+  }
+
   const complete = { publishers: 0, managers: 0, hasWebhook: false };
 
   for (const program of ['bash', 'zsh'])
     it(`is complete in ${program}`, async function () {
       if (spawnSync(program, ['-c', '']).error) return lacks(this, `${program} is not installed`);
       await createAll(system.plane.api, [...installation, managerPod('a'), managerPod('b')]);
-      const { out, err } = await shell(system, exit, [program]);
+      const { out, err } = await runExit(program);
       assert.deepEqual(await state(), complete, err);
       assert.match(out, /^The exit is complete/m);
     });
 
   it('changes nothing if it finds no manager', async () => {
     await createAll(system.plane.api, installation);
-    assert.match((await shell(system, exit, ['bash'])).out, /NOT COMPLETE/);
+    assert.match((await runExit('bash')).out, /NOT COMPLETE/);
     assert.deepEqual(await state(), { publishers: 1, managers: 0, hasWebhook: true });
   });
 
   it('says that a manager on a dead node stops it, and is complete after the advice', async () => {
     const pods = [managerPod('a'), managerPod('b', 'dead')];
     await createAll(system.plane.api, [...installation, ...pods]);
-    assert.match((await shell(system, exit, ['bash'])).out, /NOT COMPLETE/);
+    assert.match((await runExit('bash')).out, /NOT COMPLETE/);
     assert.deepEqual(await state(), { publishers: 0, managers: 1, hasWebhook: true });
     await shell(system, `kubectl -n ${OVN} delete pod ovnkube-control-plane-b --force`);
     await createAll(system.plane.api, [managerPod('c'), managerPod('d')]);
-    assert.match((await shell(system, exit, ['bash'])).out, /^The exit is complete/m);
+    assert.match((await runExit('bash')).out, /^The exit is complete/m);
     assert.deepEqual(await state(), complete);
   });
 });
