@@ -19,7 +19,8 @@ import { pick, textsOf } from '../../core/kube-object.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
 import { type Config, ConfigError, readConfig } from '../../runtime/config/config.ts';
 import { labelOf, type Release } from '../shared/release.ts';
-import { type Get, listAll, type Pages } from './list.ts';
+import type { Get } from '../shared/release-settings.ts';
+import { listAll, type Pages } from './list.ts';
 import type { Settings } from './settings.ts';
 
 interface Objects {

@@ -5,7 +5,8 @@ import { property, textOf } from '../../core/json.ts';
 import { kinds } from '../../core/kinds.ts';
 import type { KubeObject } from '../../core/ports.ts';
 import { list } from '../../core/sentences.ts';
-import { type Get, listAll } from './list.ts';
+import type { Get } from '../shared/release-settings.ts';
+import { listAll } from './list.ts';
 
 const CHECK: string = 'loss of a neighbor';
 const NODE_STATES: string = `/apis/${kinds.FRRConfiguration.apiVersion}/frrnodestates`;

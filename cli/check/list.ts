@@ -1,8 +1,7 @@
 /** Reads a whole collection, page by page. */
 import { listOf, property, textOf } from '../../core/json.ts';
 import type { KubeAnswer, KubeObject } from '../../core/ports.ts';
-
-export type Get = (path: string) => Promise<KubeAnswer>;
+import type { Get } from '../shared/release-settings.ts';
 
 export interface Pages<T> {
   readonly items: readonly T[];

@@ -6,7 +6,8 @@ import { CLAIMS, EGRESSIPS } from '../../core/kinds.ts';
 import { textsOf } from '../../core/kube-object.ts';
 import { list } from '../../core/sentences.ts';
 import { shellWord } from '../../core/shell.ts';
-import { type Get, listAll } from './list.ts';
+import type { Get } from '../shared/release-settings.ts';
+import { listAll } from './list.ts';
 
 const CHECK: string = 'former claims';
 /** A longer command would be hard to read. The next check names the other EgressIPs. */

@@ -10,7 +10,8 @@ import {
 } from '../../analysis/check.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { kinds } from '../../core/kinds.ts';
-import { type Get, listAll } from './list.ts';
+import type { Get } from '../shared/release-settings.ts';
+import { listAll } from './list.ts';
 
 const CHECK = 'ranges';
 const SHOWN = 5;

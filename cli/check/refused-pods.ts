@@ -3,7 +3,8 @@ import { type Finding, unread, warning } from '../../analysis/check.ts';
 import { REFUSED_PODS, refusedPodProblems } from '../../analysis/problems.ts';
 import { EGRESSIPS } from '../../core/kinds.ts';
 import { FIRST_REQUESTS, requestsIn } from '../shared/refused-pods.ts';
-import { type Get, listAll } from './list.ts';
+import type { Get } from '../shared/release-settings.ts';
+import { listAll } from './list.ts';
 
 /** Events expire, so their absence is never `ok`. */
 export async function refusedPodFindings(get: Get, nowMs: number): Promise<readonly Finding[]> {

@@ -5,13 +5,11 @@ import { MIN_CLOUD_SILENCE_MS } from '../../core/cloud-private-ip.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { NODES, OPERATOR_NETWORKS } from '../../core/kinds.ts';
 import { builtInTimeoutOf } from '../../core/kube-object.ts';
-import type { KubeAnswer } from '../../core/ports.ts';
 import { count, list } from '../../core/sentences.ts';
 import type { Way } from '../../core/ways.ts';
 import { readConfig } from '../../runtime/config/config.ts';
 import { settingsOf, tuningOf } from '../../runtime/config/probe-file.ts';
-
-type Get = (path: string) => Promise<KubeAnswer>;
+import type { Get } from '../shared/release-settings.ts';
 
 /** Those of a release. Before an installation, only the way is known. */
 export interface Settings {
