@@ -171,7 +171,7 @@ describe('the page on OLM', function () {
     });
     await shell(documented(PAGE, '"SLUICE_TAKE_OVER": "never"'));
     await playOlm({ SLUICE_PROBES: 'off' });
-    await shell(`timeout 30 sh -c '${documented(PAGE, 'while kubectl get nodes')}'`);
+    await shell(`timeout 30 sh -c '${documented(PAGE, 'until nodes=')}'`);
     assert.ok(EGRESS_ASSIGNABLE in (await metadata()).labels);
 
     await system.stopComponents();
