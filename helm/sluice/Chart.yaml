@@ -2,8 +2,8 @@ apiVersion: v2
 name: sluice
 description: The egress control plane of an OVN-Kubernetes cluster, decided on an event log
 type: application
-version: 0.10.0
-appVersion: 0.10.0
+version: 0.11.0
+appVersion: 0.11.0
 kubeVersion: ">=1.30.0-0"
 keywords: [egress, egressip, ovn-kubernetes, bgp, nats]
 annotations:

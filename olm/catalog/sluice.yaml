@@ -8,6 +8,6 @@ schema: olm.channel
 package: sluice
 name: alpha
 entries:
-  - name: sluice.v0.10.0
-    replaces: sluice.v0.9.0
-    skipRange: <0.10.0
+  - name: sluice.v0.11.0
+    replaces: sluice.v0.10.0
+    skipRange: <0.11.0

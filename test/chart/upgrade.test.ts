@@ -36,6 +36,7 @@ const releases = [
   '22a8335',
   '179860f',
   '8f238fc',
+  'ff87891',
 ] as const;
 
 const admission = '/apis/admissionregistration.k8s.io/v1';
@@ -214,6 +215,7 @@ describe('an upgrade of the chart', function () {
     ['22a8335', 1],
     ['179860f', 1],
     ['8f238fc', 1],
+    ['ff87891', 1],
   ] as const)
     it(`from ${commit} keeps the streams, and sre can tail (${replicas} NATS)`, async () => {
       const values = asArgs({ 'nats.replicas': replicas });

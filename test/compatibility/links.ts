@@ -24,6 +24,8 @@ export const releasedLinks: readonly string[] = [
   'docs/install/install.md',
   'docs/install/migration.md',
   'docs/install/migration.md#handing-back',
+  'docs/install/olm.md',
+  'docs/install/olm.md#from-090-or-earlier',
   'docs/install/own-nats.md',
   'docs/install/platforms.md',
   'docs/install/sizing.md',

@@ -20,6 +20,7 @@ const upgrades = [
   ['22a8335', '--reset-then-reuse-values'],
   ['179860f', '--reset-then-reuse-values'],
   ['8f238fc', '--reset-then-reuse-values'],
+  ['ff87891', '--reset-then-reuse-values'],
 ] as const;
 
 const eventsOf = async (cluster: Cluster): Promise<string[]> =>
