@@ -156,9 +156,13 @@ export const isScoped = (node: Node, config: BgpConfig, scope: AwsScope): boolea
   (scope.forwardingNodeSelector !== undefined &&
     hasLabels(node, scope.forwardingNodeSelector.matchLabels));
 
-/** The checks that aws-sync has turned off, and those that it has failed to turn on again. */
-export const unrestoredChanges = ({ interfaceChanges }: State): readonly InterfaceChange[] =>
+/**
+ * The checks that aws-sync has turned off, and those that it has failed to turn on again. A check
+ * is restored only on a node that exists, so that of a deleted node waits until it registers again.
+ */
+export const unrestoredChanges = ({ interfaceChanges, nodes }: State): readonly InterfaceChange[] =>
   [...interfaceChanges.values()]
+    .filter(({ change }) => nodes.has(change.node))
     .filter(({ change, result }) => change.sourceDestCheck === 'off' || !isSettled(result))
     .map(({ change }) => change);
 

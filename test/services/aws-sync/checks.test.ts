@@ -99,6 +99,18 @@ describe('the source/destination check', () => {
     assert.equal(calls(s, CALL), 4);
   });
 
+  it('is restored for a node that was deleted and registers again', async () => {
+    const s = scene({ aws: { restoreSourceDestCheck: true } });
+    const machine = s.made.nodes[0] ?? assert.fail('no node');
+    await s.bench.run(MINUTE);
+    s.bench.observe(gone('worker-0'));
+    await s.bench.run(10 * MINUTE);
+    s.bench.restart();
+    s.bench.observe(node('worker-0', machine, { uid: 'again', labels: {} }));
+    await s.bench.run(3 * MINUTE);
+    assert.equal(isOff(s, machine.eni), false);
+  });
+
   it('is restored later if AWS refuses the first attempt', async () => {
     const s = scene({ aws: { restoreSourceDestCheck: true } });
     const machine = s.made.nodes[0] ?? assert.fail('no node');

@@ -21,6 +21,17 @@ async function ready(nodes = 3): Promise<GcpBench> {
 }
 
 describe('aws-sync on Google Cloud', () => {
+  it('no longer asks for the instance of a deleted node, although it restores checks', async () => {
+    const bench = new GcpBench(2, false, { restoreSourceDestCheck: true });
+    await untilReady(bench, 10);
+    bench.observe(gone('worker-2'));
+    await bench.run(15 * MINUTE);
+    const asked = new Set<string>();
+    bench.gcp.fault = ({ url }) => void asked.add(/\/instances\/([\w-]+)/.exec(url)?.[1] ?? '');
+    await bench.run(5 * MINUTE);
+    assert.deepEqual([asked.has('worker-1'), asked.has('worker-2')], [true, false]);
+  });
+
   it('turns forwarding on, then makes a spoke and six peers, and rests', async () => {
     const bench = new GcpBench();
     await untilReady(bench, 10);
