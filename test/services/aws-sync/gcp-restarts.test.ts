@@ -151,4 +151,42 @@ describe('nested virtualization', function () {
     await bench.until('Ready', 15 * MINUTE, () => bench.phase === 'Ready');
     assert.deepEqual([bench.nested.length, bench.restarts, bench.peers], [2, 2, ours(1, 2)]);
   });
+
+  it('gives a node no peers while a restart that a killed aws-sync has sent may still arrive', async () => {
+    const bench = new Bench(1);
+    bench.onCall = (moment, method) => {
+      if (moment !== 'before' || method !== 'PUT') return;
+      bench.onCall = () => {};
+      bench.restart();
+      // Now the node is in use, so it is not restarted again.
+      bench.gcp.alter(node, OLD);
+      throw new Error('killed');
+    };
+    await bench.run(2.5 * MINUTE);
+    assert.deepEqual([bench.restarts, bench.peers], [0, []]);
+    await bench.run(5 * MINUTE);
+    assert.deepEqual([bench.phase, bench.restarts, bench.peers], ['Ready', 0, ours(1)]);
+  });
+
+  it('restarts a cordoned node only ten minutes after a call that may have made its peers', async () => {
+    const bench = new Bench(1);
+    bench.gcp.alter(node, OLD);
+    let askedMs = 0;
+    bench.gcp.fault = ({ method, url }) => {
+      if (method !== 'PATCH' || !url.includes('/routers/')) return undefined;
+      askedMs = bench.clock.nowMs();
+      throw new Error('the connection is cut');
+    };
+    await bench.until('a call for peers', 5 * MINUTE, () => askedMs > 0);
+    bench.change(node, { cordoned: true, labels: {} });
+    await bench.run(8 * MINUTE);
+    assert.equal(bench.restarts, 0);
+    bench.change(node, { cordoned: true });
+    await bench.run(MINUTE);
+    assert.equal(bench.restarts, 0);
+    bench.change(node, { cordoned: true, labels: {} });
+    await bench.run(11 * MINUTE);
+    bench.change(node, { cordoned: true });
+    await bench.until('a restart', 3 * MINUTE, () => bench.restarts === 1);
+  });
 });
