@@ -370,4 +370,20 @@ describe('the stand-in for the built-in controller', () => {
     assert.equal(world.builtIn.exit, 'mark 50000 is given twice');
     assert.equal(world.markOf('new'), undefined);
   });
+
+  for (const [index, node] of ['a', 'b', 'unlabelled'].entries())
+    it(`20: keeps an address that ${node} lists as its own, but does not move it`, async () => {
+      await start();
+      world.node('unlabelled', {});
+      const cidrs = JSON.stringify([`10.0.0.${index + 1}/16`, '10.0.1.1/32']);
+      world.patch(`${NODES}/${node}`, annotated({ [HOST_CIDRS]: cidrs }));
+      await world.builtIn.restart();
+      await world.advance(1_000);
+      assert.equal(world.nodesOf('web'), 'a');
+      world.label('a', false);
+      await world.advance(1_000);
+      world.label('a', true);
+      await world.advance(120_000);
+      assert.equal(world.nodesOf('web'), '');
+    });
 });

@@ -110,8 +110,10 @@ export class Memory {
     const mayChoose = this.nodes.values().every(({ hasHostCidrs }) => hasHostCidrs);
     for (const address of mayChoose ? addresses : []) {
       const owner = this.ownerOf(address.text);
-      if (this.release.stopsAtConflict && (owner ?? name) !== name) break;
-      const node = owner === undefined ? this.#choose(address, items, usable) : '';
+      if (owner === name) continue;
+      const isTaken = owner !== undefined || this.nodes.values().some((one) => one.lists(address));
+      if (isTaken && this.release.stopsAtConflict) break;
+      const node = isTaken ? '' : this.#choose(address, items, usable);
       if (node !== '') items.push({ node, egressIP: address.text });
     }
     return items.length === addresses.length;

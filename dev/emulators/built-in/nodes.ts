@@ -61,6 +61,12 @@ export class EgressNode {
     this.#annotations = textsOf(property(object.metadata, 'annotations'));
   }
 
+  /** Whether `host-cidrs` has the address itself. */
+  lists({ text }: Address): boolean {
+    const cidrs = hostCidrs(this.#annotations).value ?? [];
+    return cidrs.some(({ cidr }) => cidr.address.text === text);
+  }
+
   /** Whether the address is on one of its networks. */
   hasNetworkOf(address: Address, cloud: boolean): boolean {
     const annotations = this.#annotations;

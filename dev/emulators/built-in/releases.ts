@@ -13,7 +13,7 @@ const TRAITS = {
   keepsStaleEntries: ['1.1', '1.2'],
   /** Quick updates of that list overwrite each other, until `b95fc8081`. */
   losesEntries: ['1.1', '1.2'],
-  /** An address of another EgressIP keeps the later ones from a node, until `7feb1238d`. */
+  /** An address of a host or of another EgressIP blocks the later ones, until `7feb1238d`. */
   stopsAtConflict: ['1.0', '1.2'],
   /** A mark that is removed or changed is put back, until `5e6666785`. */
   restoresMarks: ['1.1', '1.2'],
