@@ -14,6 +14,7 @@ import {
 } from '../services/assigner/placement/eligibility.ts';
 import type { EgressIPState, NodeState } from '../services/assigner/state/entities.ts';
 import {
+  blockageOf,
   type Chooser,
   chooserIn,
   dependsOnWay,
@@ -133,7 +134,8 @@ export function explain(snapshot: Snapshot, name: string, address: string): Expl
   const hasNode = state.kind === 'placed' || isLeftOut(state);
   const isStuck = parsed !== undefined && !hasNode && soon === undefined;
   const remedies = isStuck ? remediesFor(snapshot, egressIP, address) : [];
-  const nodes = parsed === undefined ? [] : nodesOf(snapshot, egressIP, parsed, obstacleOf(state));
+  const obstacle = obstacleOf(state) || blockageOf(assigner, egressIP, address);
+  const nodes = parsed === undefined ? [] : nodesOf(snapshot, egressIP, parsed, obstacle);
   const status = must(addressStatuses(snapshot, name).get(address), `${address} of ${name}`);
   const route = egressRoutesOf(snapshot, [name]).find((found) => found.address === address);
   const isDisputed = isOnlyAgainstCloud(status);

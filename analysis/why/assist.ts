@@ -4,9 +4,10 @@ import type { LabelDecision } from '../../core/events/decision.ts';
 import type { Event } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
 import { compile } from '../../core/selector.ts';
-import { BUILT_IN } from '../../core/sentences.ts';
+import { BUILT_IN, describeTaken } from '../../core/sentences.ts';
 import { describeInvalid } from '../../services/assigner/assist/obstacles.ts';
 import { describeUnsteerable } from '../../services/assigner/assist/selectors.ts';
+import { blockerOf } from '../../services/assigner/placement/ownership.ts';
 import type { EgressIPState, NodeState } from '../../services/assigner/state/entities.ts';
 import type { State } from '../../services/assigner/state/state.ts';
 import type { Snapshot } from '../snapshot.ts';
@@ -34,6 +35,12 @@ export function dependsOnWay(
 /** Why the removal of a label does not move the addresses of the EgressIP, or ''. */
 export const hindranceOf = (state: State, egressIP: EgressIPState): string =>
   state.follows ? describeInvalid(egressIP) || describeUnsteerable(state, egressIP) : '';
+
+/** Why the address would get no other node if it lost its own, or ''. */
+export function blockageOf(state: State, egressIP: EgressIPState, address: string): string {
+  const blocker = egressIP.assignments.has(address) ? blockerOf(state, address) : undefined;
+  return blocker === undefined ? '' : `${address} ${describeTaken({ node: blocker.name })}`;
+}
 
 export interface LabelReport {
   readonly node: string;

@@ -228,10 +228,13 @@ function observeNode(
 ): void {
   const excluded = node !== undefined && state.excluded?.matches(node.labels) === true;
   changeNode(state, name, cause, (nodeState) => {
-    const { hostAddresses, reserved, observed } = nodeState;
+    const { hostAddresses, listedAddresses, reserved, observed } = nodeState;
     if (atMs !== undefined && !same(observed?.labels, node?.labels))
       nodeState.label.changedMs = atMs;
     readNode(nodeState, node, excluded, state.cloud);
+    // A plan deletes a lost node, but the built-in controller still reads the Node of a dead one.
+    if (node === undefined && state.predicts && state.roles.chooses === 'built-in')
+      Object.assign(nodeState, { hostAddresses: listedAddresses, listedAddresses });
     if (atMs !== undefined) rememberLost(state, nodeState, hostAddresses, atMs);
     if (reserved !== nodeState.reserved) compareReserved(state, nodeState, reserved, cause);
     if (state.incomplete.track(nodeState) && state.roles.chooses === 'built-in')
@@ -248,6 +251,7 @@ function observeProbe(
 ): void {
   changeNode(state, name, cause, (node) => {
     node.probed = result?.reachable;
+    node.probedIn = cause;
     node.suspect = result?.suspect ?? false;
     node.host = result?.reachable === false ? result.host : undefined;
     node.reachableBecause = result?.because ?? '';

@@ -62,7 +62,15 @@ function leave(state: State, egressIP: EgressIPState, address: string, from: str
   const drained = drainReason && `${from} is drained: ${describeDrain(drainReason)}`;
   const because = whyNotKept(state, egressIP, address) ?? drained;
   if (because !== '') state.addCause(egressIP, label.cause);
-  evict(state, egressIP, address, because || `Sluice sees no cause for this step of ${BUILT_IN}`);
+  evict(state, egressIP, address, because || explainByProbe(state, egressIP, from));
+}
+
+/** The built-in controller gives up on a silent agent before Sluice calls its node unreachable. */
+function explainByProbe(state: State, egressIP: EgressIPState, from: string): string {
+  const { condition, probedIn, reachableBecause } = state.node(from);
+  if (condition !== 'not answering') return `Sluice sees no cause for this step of ${BUILT_IN}`;
+  state.addCause(egressIP, probedIn);
+  return `the agent of ${from} does not answer (${reachableBecause})`;
 }
 
 /** An address that two statuses have stays with the EgressIP that had it first. */

@@ -7,7 +7,7 @@ import { EGRESS_ASSIGNABLE } from '../../../core/annotations.ts';
 import type { Reading } from '../../../core/events/decision.ts';
 import { BUILT_IN, describeTaken } from '../../../core/sentences.ts';
 import { capacityLeft } from '../placement/capacity.ts';
-import { conflictOf } from '../placement/ownership.ts';
+import { blockerOf } from '../placement/ownership.ts';
 import type { EgressIPState, NodeState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
 import { hasLabel } from './label-state.ts';
@@ -186,7 +186,7 @@ export class OtherNodes {
   #refused(leaving: readonly Displaced[]): string {
     for (const { egressIP, address } of leaving) {
       if (egressIP.invalid.length > 0) return describeInvalid(egressIP);
-      const host = conflictOf(this.#state, egressIP, address.text);
+      const host = blockerOf(this.#state, address.text);
       if (host !== undefined) return `${address.text} ${describeTaken({ node: host.name })}`;
     }
     return '';

@@ -114,6 +114,11 @@ export class Targets {
    */
   #markNode(node: NodeState): void {
     this.#mark(node.name);
+    // An egress IP that it lists as its own may be unable to leave another node.
+    for (const address of node.listedAddresses) {
+      const host = this.#state.assigneeOf(address)?.assignments.get(address)?.node;
+      if (host !== undefined) this.#mark(host);
+    }
     for (const group of this.#byGroup.keys())
       if (group.selector.matches(node.labels)) this.#changedGroups.add(group);
   }

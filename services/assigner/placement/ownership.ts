@@ -27,11 +27,26 @@ function oldestOf(state: State, address: string): EgressIPState | undefined {
   return oldest;
 }
 
+/** The node that has the address as its own, or undefined (rule E9). */
+export const conflictOf = (
+  state: State,
+  egressIP: EgressIPState,
+  address: string,
+): NodeState | undefined => blockerOf(state, address) ?? otherHostOf(state, egressIP, address);
+
 /**
- * The node that has the address as its own, or undefined (rule E9). A node that hosts it for this
- * EgressIP, or did last, may still list it: that is no conflict.
+ * The node whose `host-cidrs` keeps the built-in controller from assigning the address. That
+ * controller makes no exception for the current or the last node. Undefined where Sluice assigns.
  */
-export function conflictOf(
+export function blockerOf(state: State, address: string): NodeState | undefined {
+  if (!state.hostAddresses.has(address) || state.roles.chooses === 'sluice') return undefined;
+  return [...state.hostAddresses.of(address)]
+    .filter(({ listedAddresses }) => listedAddresses.includes(address))
+    .sort(byName)[0];
+}
+
+/** A node that hosts the address for this EgressIP, or did last, may list it for a moment. */
+function otherHostOf(
   state: State,
   egressIP: EgressIPState,
   address: string,
@@ -101,7 +116,7 @@ export function describeOtherRequesters(state: State, egressIP: EgressIPState): 
 export function describeHostConflicts(state: State, egressIP: EgressIPState): readonly string[] {
   const claims: Claim[] = [];
   for (const address of egressIP.assignments.keys()) {
-    const name = conflictOf(state, egressIP, address)?.name;
+    const name = otherHostOf(state, egressIP, address)?.name;
     if (name !== undefined) claims.push({ name, address });
   }
   return describeClaims(claims, (name, addresses) => {

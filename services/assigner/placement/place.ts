@@ -7,7 +7,7 @@ import { assignNew, clearAwaitingBetterNode } from './assign.ts';
 import { candidatesForEach, nodesWithNetwork } from './candidates.ts';
 import { makeRoom } from './exchange.ts';
 import { match } from './match.ts';
-import { lastNodeOf, ownerOf } from './ownership.ts';
+import { blockerOf, lastNodeOf, ownerOf } from './ownership.ts';
 import { takenBy } from './taken.ts';
 
 export function place(state: State, egressIP: EgressIPState): void {
@@ -41,6 +41,8 @@ function mayBePlaced(state: State, egressIP: EgressIPState, { text }: Address): 
   const owner = ownerOf(state, text);
   if (owner !== undefined && owner !== egressIP)
     return refuse(egressIP, text, 'AddressInUse', { egressIP: owner.name });
+  const blocker = blockerOf(state, text);
+  if (blocker !== undefined) return refuse(egressIP, text, 'HostConflict', { node: blocker.name });
   // An owner keeps its address although a node lists it as its own since then.
   const taken = state.owners.has(text) ? undefined : takenBy(state, egressIP, text);
   if (taken?.heldUntilMs !== undefined) state.setTimer(taken.heldUntilMs, text);

@@ -8,6 +8,7 @@ import type { EgressIPState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
 import { clearAwaitingBetterNode, mustStayForNow } from './assign.ts';
 import { eligibilityOf, explainEligibility, mayStay } from './eligibility.ts';
+import { blockerOf } from './ownership.ts';
 
 const none: readonly never[] = [];
 const nothing: ReadonlyMap<string, string> = new Map<string, string>();
@@ -163,6 +164,8 @@ function evictFromSharedNodes(state: State, egressIP: EgressIPState): void {
 function evictIfBetterNode(state: State, egressIP: EgressIPState, address: string): void {
   const node = egressIP.assignments.get(address)?.node;
   if (node === undefined) return;
+  // It would get no node again, so a drained node keeps its label for it.
+  if (blockerOf(state, address) !== undefined) return;
   if (mustStayForNow(egressIP, address)) return void state.cycle.toReconsider.add(egressIP);
   const { drainReason } = state.node(node);
   if (drainReason !== '') {

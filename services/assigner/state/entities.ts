@@ -196,6 +196,8 @@ export class NodeState {
   drainReason: DrainReason = '';
   /** The result of the last probe; undefined = not probed yet. */
   probed: boolean | undefined = undefined;
+  /** The fact with that result. */
+  probedIn: Cause | undefined = undefined;
   /** Its last probe failed. */
   suspect = false;
   /** An unreachable node with this is not known to be dead. */
@@ -216,6 +218,8 @@ export class NodeState {
   hasHostCidrs = false;
   networks: readonly Network[] = [];
   hostAddresses: readonly string[] = [];
+  /** Those of them that `host-cidrs` has. The built-in controller knows no others. */
+  listedAddresses: readonly string[] = [];
   /** Addresses of its networks that no host can have. */
   reserved: ReadonlyMap<string, AddressRole> = nothing;
   capacity: Capacity = unlimited;

@@ -85,6 +85,8 @@ function readAnnotations(node: NodeState, annotations: Labels, cloud: boolean): 
   const own = node.excluded ? [] : cidrs.map(({ address }) => address);
   const listed = statusAddressesOf(node.observed, cloud && own.length > 0);
   node.hostAddresses = [...new Set([...own, ...listed].map(({ text }) => text))];
+  const annotated = node.excluded ? [] : (hosts.value ?? []);
+  node.listedAddresses = annotated.map(({ cidr }) => cidr.address.text);
   node.reserved = reservedOf([...cidrs, ...(config?.value?.cidrs ?? [])], nextHops(annotations));
 }
 
