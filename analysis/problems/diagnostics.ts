@@ -11,6 +11,7 @@ import { chainProblems, hasChains } from './advertisements.ts';
 import { budgetProblems } from './budget.ts';
 import { claimProblems } from './claims.ts';
 import { componentProblems, type Health } from './components.ts';
+import { duplicateProblems } from './duplicates.ts';
 import { egressRouteProblems } from './egress-routes.ts';
 import { gatewayModeProblems } from './gateway-mode.ts';
 import { gracefulRestartProblems } from './graceful-restart.ts';
@@ -54,6 +55,12 @@ export const diagnostics: readonly Diagnostic[] = [
     needs: ['nodes', 'egressips'],
     traits: ['notFine', 'unsettled'],
     find: addressProblems,
+  },
+  {
+    subject: 'addresses',
+    needs: ['nodes', 'egressips'],
+    traits: ['unsettled'],
+    find: duplicateProblems,
   },
   {
     subject: 'addresses in the cloud',

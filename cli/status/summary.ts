@@ -1,6 +1,7 @@
 /** The first lines of `sluice status`: one for each topic, problems first. */
 import { checksText, stepsText } from '../../analysis/next-steps.ts';
 import {
+  ASSIGNED_TWICE,
   type Cause,
   causesOf,
   headlineOf,
@@ -114,9 +115,12 @@ const isInTable = ({ kind: { topic }, object, address, egressIPs }: Problem): bo
 /** Of each reason; the rest is counted. */
 const MOST_LINES = 3;
 
-/** The state in the table does not say why the built-in controller gives no node. */
+/** The table shows neither why the built-in controller gives no node, nor a second status. */
 const needsLine = ({ lead, effects }: Cause): boolean =>
-  effects.length > 0 || !isInTable(lead) || lead.specificReason === 'NotAssigned';
+  effects.length > 0 ||
+  !isInTable(lead) ||
+  lead.specificReason === 'NotAssigned' ||
+  lead.kind === ASSIGNED_TWICE;
 
 function causeLines(causes: readonly Cause[]): readonly SummaryLine[] {
   const byReason = Map.groupBy(causes, ({ lead }) => lead.specificReason ?? lead.kind.reason);

@@ -1,6 +1,7 @@
 /** The end of an answer: the faults that its other parts do not show, or where to look next. */
 import { checksText, type NextSteps, stepsText } from '../../analysis/next-steps.ts';
 import {
+  ASSIGNED_TWICE,
   type Problem,
   type ProblemRecord,
   problemRecord,
@@ -18,7 +19,10 @@ export interface Closing {
 }
 
 const isShownNowhereElse = ({ kind, pods, object }: Problem): boolean =>
-  pods !== undefined || kind === UNSUPPORTED_TRANSPORT || object.startsWith('routeadvertisements/');
+  pods !== undefined ||
+  kind === UNSUPPORTED_TRANSPORT ||
+  kind === ASSIGNED_TWICE ||
+  object.startsWith('routeadvertisements/');
 
 export function closingOf(problems: readonly Problem[], next: NextSteps | undefined): Closing {
   const findings = problems.filter(isShownNowhereElse).map(problemRecord);

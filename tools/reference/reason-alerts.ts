@@ -51,6 +51,7 @@ const measuredReasons: Reasons = {
 
 const excusedReasons: Reasons = {
   'its addresses raise one if they suffer': ['NodeDown', 'NodeUnusable', 'NodeNotConfirmed'],
+  'the other EgressIP raises one': ['AssignedTwice'],
   'the addresses still work': [
     'OnIneligibleNode',
     'CordonedWithAddresses',

@@ -33,6 +33,7 @@ const addresses: Remedies = {
   NotReleased: 'Wait a few seconds; if it lasts, run `sluice check`.',
   WriteFails: 'Remove what refuses or undoes the write; the cause names it.',
   LabelFails: 'Remove what refuses or undoes the write; the cause names it.',
+  AssignedTwice: 'The status of another EgressIP has the address too: remove it from that spec.',
   CloudDisagrees: 'Read the log of cloud-network-config-controller.',
   OnIneligibleNode: 'Correct the node, or see that another one can take the address.',
   CordonedWithAddresses: 'Run `sluice drain`, or set `SLUICE_DRAIN_ON=cordon`.',
