@@ -161,6 +161,10 @@ export interface StoredLease {
   readonly instance: string;
   /** Unique for each time that a process becomes the leader. */
   readonly term: string;
+  /** When it was stored, by the clock of the store. Only a read tells. */
+  readonly atMs?: number | undefined;
+  /** No replica led for long from then on, and no leader has been at work since. */
+  readonly vacantSinceMs?: number | undefined;
   /** Its holder would give it away. */
   readonly offer?: LeaseOffer | undefined;
   /** Stands for the standby that has accepted the offer, and gets the lease next. */

@@ -11,6 +11,7 @@ import {
   type StoredLease,
 } from '../core/ports.ts';
 import { Beat } from './beat.ts';
+import { Vacancy } from './vacancy.ts';
 
 /** Its holder gives it up this much earlier: clocks differ, and requests take time. */
 const MARGIN_MS = 500;
@@ -31,6 +32,8 @@ export class Lease {
   offer: LeaseOffer | undefined;
   /** Comes just before each renewal, and after each look of a standby at the lease. */
   readonly beat: Beat;
+  /** It is stored with each renewal, so a successor inherits one that was not reported. */
+  readonly vacancy: Vacancy = new Vacancy();
   readonly #store: LeaseStore;
   readonly #me: LeaseCandidate;
   readonly #clock: LeaseClock;
@@ -181,7 +184,7 @@ export class Lease {
   async release(): Promise<void> {
     if (!this.leads) return;
     const successor = this.hasSuccessor && { successor: this.#successor };
-    const words = { holder: '', instance: '', term: this.#term, ...successor };
+    const words = { holder: '', instance: '', term: this.#term, ...successor, ...this.#vacant() };
     this.#end();
     const waited = new AbortController();
     const given = this.#renewing
@@ -193,15 +196,19 @@ export class Lease {
 
   async #tryToLead(held: StoredLease): Promise<void> {
     this.#held = held;
-    if (this.#patience.isFree(held, this.#clock.monotonicMs())) await this.#take(held.revision);
+    if (this.#patience.isFree(held, this.#clock.monotonicMs())) await this.#take(held);
   }
 
-  async #take(revision: number): Promise<void> {
+  async #take({ revision, atMs, vacantSinceMs }: StoredLease): Promise<void> {
     const term = this.#store.unique();
     this.#patience.tries(term);
     const asked = this.#time();
-    const taken = await this.#store.put({ ...this.#me, term }, revision);
+    const found = new Vacancy();
+    if (vacantSinceMs !== undefined) found.begin(vacantSinceMs);
+    if (atMs !== undefined) found.notePause(atMs, asked.nowMs);
+    const taken = await this.#store.put({ ...this.#me, term, ...this.#vacant(found) }, revision);
     if (taken === undefined) return;
+    if (found.sinceMs !== undefined) this.vacancy.begin(found.sinceMs);
     // From now on it has no predecessor.
     this.#patience = new StandbyTimer('');
     this.#held = undefined;
@@ -243,10 +250,13 @@ export class Lease {
     const { offer } = this;
     if (offer === undefined) this.#successor = undefined;
     const offered = offer && { offer, successor: this.#successor };
-    const words = { ...this.#me, term: this.#term, ...offered };
+    const words = { ...this.#me, term: this.#term, ...offered, ...this.#vacant() };
     const asked = this.#time();
     const revision = await this.#store.put(words, this.#revision);
     if (revision !== undefined) {
+      // The process may have been frozen, or NATS away, while no other replica took over.
+      const pauseMs = asked.monotonicMs - this.#renewed.monotonicMs;
+      this.vacancy.notePause(asked.nowMs - Math.round(pauseMs), asked.nowMs);
       this.#revision = revision;
       this.#renewed = asked;
       return true;
@@ -258,8 +268,13 @@ export class Lease {
     return false;
   }
 
+  #vacant({ sinceMs }: Vacancy = this.vacancy): Pick<StoredLease, 'vacantSinceMs'> {
+    return sinceMs === undefined ? {} : { vacantSinceMs: sinceMs };
+  }
+
   #end(): void {
     this.#term = '';
+    this.vacancy.end();
     this.#over.abort(new StaleWriter('another replica is the leader'));
   }
 

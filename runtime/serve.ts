@@ -41,6 +41,8 @@ interface ServiceContext {
   readonly signal: AbortSignal;
   /** Whether a request that changes something may be sent now, as this replica still leads. */
   readonly mayWrite: () => boolean;
+  /** Yields the beginning of each long time in which no replica has led, once this one leads. */
+  readonly vacancies: (signal: AbortSignal) => AsyncIterable<number>;
   /** OpenTelemetry, if it is configured. */
   readonly trace: Tracing | undefined;
 }
@@ -79,6 +81,9 @@ export async function serve<State, Input, Action>(
   let lease: Lease | undefined;
   let trace: Tracing | undefined;
   const mayWrite = (): boolean => lease?.mayWrite() === true;
+  async function* vacancies(signal: AbortSignal): AsyncIterable<number> {
+    yield* lease?.vacancy.beginnings(signal) ?? [];
+  }
   const nats = (): Check => natsCheck(log, lease);
   const metrics = metricsOf(stats, () => log && { ...log, connected: () => nats().ok });
   let more: () => readonly Check[] = () => [];
@@ -94,7 +99,7 @@ export async function serve<State, Input, Action>(
   });
   try {
     trace = await openTracing(process.env, name, (sentence) => logger.warn(sentence));
-    const opened = await open({ config, logger, signal: stop.signal, mayWrite, trace });
+    const opened = await open({ config, logger, signal: stop.signal, mayWrite, vacancies, trace });
     more = opened.checks ?? more;
     stats.apiSilentMs = opened.apiSilentMs;
     stats.isReady = () => checks().every(({ ok }) => ok);
@@ -134,7 +139,10 @@ function watchReplica(
 ): void {
   const connection = logConnection('NATS', () => natsCheck(log, lease), logger);
   const progress = logProgress(stats, logger);
-  const checks = [connection, progress, leaveServerWithoutMajority(log, lease, logger)];
+  const endVacancy = (): void => {
+    if (stats.leads && stats.notReadyReason === '') lease.vacancy.end();
+  };
+  const checks = [connection, progress, leaveServerWithoutMajority(log, lease, logger), endVacancy];
   log.onChange?.(() => signal.aborted || connection());
   void lease.beat.until(() => {
     for (const check of checks) check();

@@ -44,7 +44,14 @@ export function leaseStore(connection: Connection, place: Place, service: Servic
       const stored = { revision, holder: header('Holder'), instance: header('Instance'), term };
       const [lacks, to, successor] = [header('Lacks'), header('Offered-To'), header('Successor')];
       const offer = { lacks: lacks === '' ? [] : lacks.split(', '), to };
-      return { ...stored, ...(lacks + to !== '' && { offer }), ...(successor && { successor }) };
+      const vacantSinceMs = Date.parse(header('Vacant-Since'));
+      return {
+        ...stored,
+        ...(found && { atMs: found.atMs }),
+        ...(!Number.isNaN(vacantSinceMs) && { vacantSinceMs }),
+        ...(lacks + to !== '' && { offer }),
+        ...(successor && { successor }),
+      };
     },
     put: (words, revision) => put(request, subject, words, revision),
     unique: () => connection.unique(),
@@ -68,7 +75,7 @@ function storedAt({ data }: Delivery): number | undefined {
 async function put(
   request: SharedRequest,
   subject: string,
-  { holder, instance, term, offer, successor }: Omit<StoredLease, 'revision'>,
+  { holder, instance, term, offer, successor, vacantSinceMs }: Omit<StoredLease, 'revision'>,
   revision: number,
 ): Promise<number | undefined> {
   const headers = {
@@ -78,6 +85,7 @@ async function put(
     Term: term,
     ...(offer && { Lacks: asciiLine(offer.lacks.join(', ')), 'Offered-To': asciiLine(offer.to) }),
     ...(successor && { Successor: successor }),
+    ...(vacantSinceMs !== undefined && { 'Vacant-Since': new Date(vacantSinceMs).toISOString() }),
     'Nats-Expected-Last-Subject-Sequence': String(revision),
   };
   const isRenewal = holder !== '' && !offer && !successor && /^\w+$/.test(term);

@@ -215,6 +215,8 @@ export type Fact =
       readonly probing: Probing;
       /** More failing nodes isolate the prober; in percent. Absent = a lost rack does not. */
       readonly isolationShare?: number;
+      /** No watcher was recording from then until this fact. No decision depends on it. */
+      readonly unwatchedSinceMs?: number;
     };
 
 export type Reachability = Extract<Fact, { readonly kind: 'ReachabilityObserved' }>;

@@ -77,6 +77,8 @@ export type Input =
   | { readonly kind: 'ConnectorAuthorized'; readonly user: string }
   /** Undefined = the cluster does not tell. */
   | { readonly kind: 'BuiltInProbesRead'; readonly areOff: boolean | undefined }
+  /** No watcher has held the lease for a long time, which began then. */
+  | { readonly kind: 'Unwatched'; readonly sinceMs: number }
   | { readonly kind: 'Forgotten' };
 
 export type Action =

@@ -296,3 +296,9 @@ function abortedBy(next: Promise<unknown>, signal: AbortSignal): AbortSignal {
   void next.then(stop, stop);
   return AbortSignal.any([signal, changed.signal]);
 }
+
+export async function* unwatchedTimes(
+  beginnings: AsyncIterable<number>,
+): AsyncIterable<readonly Input[]> {
+  for await (const sinceMs of beginnings) yield [{ kind: 'Unwatched', sinceMs }];
+}

@@ -3,7 +3,7 @@ import type { NewEvent } from '../../core/events/event.ts';
 import type { BgpLimit, Fact } from '../../core/events/fact.ts';
 import { same } from '../../core/json.ts';
 import { OPERATOR_NETWORKS } from '../../core/kinds.ts';
-import { list } from '../../core/sentences.ts';
+import { list, moment } from '../../core/sentences.ts';
 import type { Output } from '../../core/service.ts';
 import { showsFailure } from '../../core/removed-label.ts';
 import type { Action } from './actions.ts';
@@ -300,6 +300,13 @@ function syncedChange(state: State): readonly NewEvent[] {
     probing: state.settings.probing,
     ...(isolationShare !== undefined && { isolationShare }),
   };
-  if (same(state.reported.get('sync/cluster'), fact)) return [];
-  return [emit(state, fact, `listed all ${list(kinds, kinds.length)}; probes: ${fact.probing}`)];
+  const summary = `listed all ${list(kinds, kinds.length)}; probes: ${fact.probing}`;
+  const last = state.reported.get('sync/cluster');
+  const { unwatchedSinceMs: reportedMs, ...reported } = last?.kind === 'Synced' ? last : {};
+  const { unwatchedSinceMs = reportedMs } = state;
+  state.unwatchedSinceMs = undefined;
+  if (unwatchedSinceMs === undefined || unwatchedSinceMs === reportedMs)
+    return same(reported, fact) ? [] : [emit(state, fact, summary)];
+  const gap = `no watcher was recording since ${moment(unwatchedSinceMs, state.nowMs)}`;
+  return [emit(state, { ...fact, unwatchedSinceMs }, `${summary}; ${gap}`)];
 }

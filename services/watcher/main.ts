@@ -8,12 +8,12 @@ import { watcherSettingsOf } from '../../runtime/config/watcher-settings.ts';
 import { silenceOf, watchDependency } from '../../runtime/dependency-health.ts';
 import { serve } from '../../runtime/serve.ts';
 import type { Tuning } from './actions.ts';
-import { watcherPerform, watcherSources, watchOptional } from './adapter.ts';
+import { unwatchedTimes, watcherPerform, watcherSources, watchOptional } from './adapter.ts';
 import { podsOfRelease } from './objects/installation.ts';
 import { theNodes, thePodNetwork } from './probes/dependency.ts';
 import { watcher } from './service.ts';
 
-await serve('watcher', async ({ config, logger, signal }) => {
+await serve('watcher', async ({ config, logger, signal, vacancies }) => {
   const answers = (within: AbortSignal): Promise<boolean> => isApiReady(cluster, within);
   const kubernetesHealth = watchDependency('the Kubernetes API', answers, logger, signal);
   const cluster = await clusterOf(config, kubernetesHealth.trouble);
@@ -40,6 +40,7 @@ await serve('watcher', async ({ config, logger, signal }) => {
     adapters: {
       paceMs: 15,
       sources: (within) => [
+        unwatchedTimes(vacancies(within)),
         ...sources(within),
         ...(pods === undefined ? [] : [watchOptional(podCluster, pods, clock, within)]),
       ],

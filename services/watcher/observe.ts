@@ -26,6 +26,9 @@ export function observe(state: State, input: Input): void {
       state.areBuiltInProbesOff = input.areOff ?? state.areBuiltInProbesOff ?? false;
       state.dirty.add('platform/cluster');
       return undefined;
+    case 'Unwatched':
+      state.unwatchedSinceMs = input.sinceMs;
+      return undefined;
     case 'Forgotten':
       return undefined;
     default:

@@ -67,6 +67,8 @@ export class State {
   inherited: Probes | undefined;
   /** Those probes go on, and the lists have not yet shown which nodes need them. */
   isWarm = false;
+  /** No watcher was at work from then on, and the log does not say so yet. */
+  unwatchedSinceMs: number | undefined;
   /** When the process last woke up from a freeze. */
   #thawedMs = -Infinity;
 

@@ -69,7 +69,8 @@ export class Bench {
       put: (words, revision) => {
         const loss = this.nowMs < this.electedAtMs ? 'lost' : this.silent.shift();
         const known = revision === this.stored.revision;
-        if (known && loss !== 'lost') this.stored = { ...words, revision: revision + 1 };
+        if (known && loss !== 'lost')
+          this.stored = { ...words, revision: revision + 1, atMs: this.nowMs };
         if (loss !== undefined) return Promise.reject(new Error('no answer'));
         if (known && this.notifies) this.#tell(this.stored);
         return Promise.resolve(known ? this.stored.revision : undefined);

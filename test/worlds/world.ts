@@ -16,11 +16,14 @@ import { type Way, wayOf } from '../../core/ways.ts';
 import { egressIPObject, nodeObject, type NodeOptions } from '../../dev/cluster/objects.ts';
 import { itemsIn } from '../../dev/emulators/built-in/memory.ts';
 import { SimulatedBuiltIn } from '../../dev/emulators/built-in/simulated.ts';
+import { Vacancy } from '../../runtime/vacancy.ts';
 import { publisherPerform, publisherSources } from '../../services/publisher/adapter.ts';
 import { withWayLog } from '../../services/publisher/adapters/way-log.ts';
 import { publisher } from '../../services/publisher/service.ts';
 import type { EvidenceSettings } from '../../services/publisher/state/standing.ts';
 import type { State } from '../../services/publisher/targets/kinds.ts';
+import { unwatchedTimes, watcherPerform, watcherSources } from '../../services/watcher/adapter.ts';
+import { watcher } from '../../services/watcher/service.ts';
 import {
   egressServices,
   type Settings,
@@ -65,7 +68,27 @@ function componentsOf(settings: Settings, process: Process): readonly SimulatedS
       perform: (process.perform ??= publisherPerform(cluster, clock)),
     })).run(parts, signal);
   };
-  return egressServices(settings).map((one) => (one.name === 'publisher' ? { ...one, run } : one));
+  const own = { publisher: run, watcher: watcherWithVacancies(settings) };
+  return egressServices(settings).map((one) =>
+    one.name === 'publisher' || one.name === 'watcher' ? { ...one, run: own[one.name] } : one,
+  );
+}
+
+/** The end of a run stands for the last renewal of the lease. */
+function watcherWithVacancies(settings: Settings): SimulatedService['run'] {
+  let endedMs = Infinity;
+  return async (parts, signal) => {
+    const vacancy = new Vacancy();
+    vacancy.notePause(endedMs, parts.clock.nowMs());
+    const service = simulated(watcher(settings), ({ cluster, clock, prober }) => ({
+      sources: (within) => [
+        unwatchedTimes(vacancy.beginnings(within)),
+        ...watcherSources(cluster, clock, settings)(within),
+      ],
+      perform: watcherPerform(prober, cluster),
+    }));
+    await service.run(parts, signal).finally(() => (endedMs = parts.clock.nowMs()));
+  };
 }
 
 export class World extends Simulation {
