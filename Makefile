@@ -160,8 +160,11 @@ $(GENERATED): $(PROTOS) proto/generate.sh tools/decoders.ts $(INSTALLED) | node
 	@echo 'generating the code for protobuf' >&2
 	@sh proto/generate.sh && touch $@
 
-$(PAGE): $(wildcard cli/ui/page/* cli/ui/page/data/* cli/ui/wire.ts) tools/page.sh $(INSTALLED) | node
+$(PAGE): cli/ui/page/page.html cli/ui/page/tsconfig.json tools/page.sh $(INSTALLED) | node
 	@sh tools/page.sh
+
+# The page also depends on each file that its last build has bundled.
+-include cli/ui/gen/inputs.mk
 
 PINNED_GOALS := $(filter tools test-all test-shipped test-more test-long test-scheduled test-hosted test-compatibility,$(MAKECMDGOALS))
 SERVER_GOALS := $(PINNED_GOALS) $(filter demo test up contract clouds chaos attack bench idle,$(MAKECMDGOALS))

@@ -8,6 +8,11 @@ rm -rf "$out"
 esbuild page=cli/ui/page/main.tsx page=cli/ui/page/page.css --bundle --minify --format=esm --target=es2023 --jsx=automatic \
   --jsx-import-source=preact --legal-comments=none --log-level=warning --outdir="$out/files" \
   --metafile="$out/inputs.json"
+# For the Makefile. The empty rule lets make go on when a file was deleted.
+node -p '
+  const { inputs } = JSON.parse(fs.readFileSync(process.argv[1], "utf8"));
+  const files = Object.keys(inputs).filter((file) => !file.includes("node_modules/")).join(" ");
+  `$(PAGE): ${files}\n${files}:`' "$out/inputs.json" > "$out/inputs.mk"
 cp cli/ui/page/page.html "$out/files/"
 cat > "$out/files/all.ts" <<'END'
 import html from './page.html';
