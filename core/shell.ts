@@ -4,8 +4,12 @@
 export const shellWord = (text: string): string =>
   /^[\w./][\w./:=@,-]*$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 
-const LAST_COMMAND: RegExp =
-  /(?<=: |\b(?:[Ss]ee|[Rr]un) )(?:kubectl|oc|sluice) (?:'[^']*'|[^';])*$/;
+/** Punctuation at the end of a word shows that the sentence goes on, except in `2001:db8::`. */
+const PLAIN_WORD: string = String.raw`[\w./:=@,-]+(?<=[^.:,]|\w::)`;
+const QUOTED_WORD: string = String.raw`'[^']*'(?:\\''[^']*')*`;
+const COMMAND: string = `(?:kubectl|oc|sluice)(?: (?:${PLAIN_WORD}|${QUOTED_WORD}))+`;
+const INTRODUCTION: string = String.raw`: |\b(?:[Ss]ee|[Rr]un) `;
+const LAST_COMMAND: RegExp = new RegExp(`(?<=${INTRODUCTION})${COMMAND}(?: && ${COMMAND})*$`);
 
 /** Returns the command with which the text ends, or ''. */
 export const lastCommandOf = (text: string): string => LAST_COMMAND.exec(text)?.[0] ?? '';
@@ -16,3 +20,13 @@ export const withFullStop = (text: string): string => (lastCommandOf(text) ? tex
 /** A spec may list any text as an address. One that would be read as an option is left out. */
 export const whyCommand = (egressIP: string, address: string): string =>
   `sluice why ${egressIP}${address.startsWith('-') ? '' : ` ${shellWord(address)}`}`;
+
+/** Returns the text before its last clause, and that clause if it ends with a command. */
+export function splitAtOffer(text: string): readonly [before: string, offer: string] {
+  const command = lastCommandOf(text);
+  if (command === '') return [text, ''];
+  const introduction = text.slice(0, -command.length).trimEnd();
+  const [, before] = /^(.*)[;:.] /s.exec(introduction) ?? [];
+  if (before === undefined) return ['', text];
+  return [before, text.slice(before.length + '; '.length)];
+}

@@ -18,7 +18,7 @@ export function Advice({ text }: { readonly text: string }) {
 }
 
 /** The names of nodes stay whole here, because the command needs them. */
-export function Command({ command }: { readonly command: string }) {
+function Command({ command }: { readonly command: string }) {
   return (
     <span class="command">
       <code>{command}</code> <CopyButton title="Copy" textOf={() => command} />

@@ -1,8 +1,8 @@
 /** What is wrong, before everything else. */
 import { isConfigTopic } from '../../../core/events/apis.ts';
-import { lastCommandOf } from '../../../core/shell.ts';
+import { splitAtOffer } from '../../../core/shell.ts';
 import type { CauseUpdate } from '../wire.ts';
-import { Advice, Command } from './command.tsx';
+import { Advice } from './command.tsx';
 import type { Go } from './data/place.ts';
 import { keyOf, type Model, type Placed } from './data/model.ts';
 import { useState } from './preact.ts';
@@ -34,8 +34,8 @@ interface Row {
   readonly who: string;
   readonly why: string;
   readonly remedy?: string;
-  /** The sentence `why` ends with it. */
-  readonly command?: string;
+  /** The last clause of the cause, with a command. It may do harm, so it follows the remedy. */
+  readonly offer?: string;
   readonly sinceMs: number;
   readonly isWarning?: boolean;
   readonly group?: Pick<CauseUpdate, 'count' | 'effects'>;
@@ -51,39 +51,35 @@ export function Troubles({ model, planned, withoutAddress, go }: Props) {
     <section class="troubles" aria-labelledby="troubles">
       <h2 id="troubles">{planned ? 'Would have no node' : 'Needs attention'}</h2>
       <ul>
-        {shown.map(
-          ({ on, what, who, why, remedy = '', command = '', sinceMs, isWarning, group }) => (
-            <li
-              key={`${on} ${what} ${why}`}
-              class={`${isLong(why + remedy) ? 'long' : ''} ${isWarning ? 'mild' : ''}`}
-            >
-              <div class="card">
-                <button type="button" onClick={() => go({ on })}>
-                  <span class="sign" aria-hidden="true">
-                    ▲
-                  </span>
-                  <b>{short(what)}</b>
-                  <span class="who">{short(who)}</span>
-                  {sinceMs > 0 && (
-                    <span class="since">{age(Math.max(0, model.atMs - sinceMs))}</span>
-                  )}
-                  <span class="why">{short(why)}</span>
-                </button>
-                {command !== '' && (
-                  <p class="remedy">
-                    <Command command={command} />
-                  </p>
-                )}
-                {remedy !== '' && (
-                  <p class="remedy">
-                    <b>To do:</b> <Advice text={remedy} />
-                  </p>
-                )}
-              </div>
-              {group && <Effects group={group} go={go} />}
-            </li>
-          ),
-        )}
+        {shown.map(({ on, what, who, why, remedy = '', offer = '', sinceMs, isWarning, group }) => (
+          <li
+            key={`${on} ${what} ${why}`}
+            class={`${isLong(why + remedy + offer) ? 'long' : ''} ${isWarning ? 'mild' : ''}`}
+          >
+            <div class="card">
+              <button type="button" onClick={() => go({ on })}>
+                <span class="sign" aria-hidden="true">
+                  ▲
+                </span>
+                <b>{short(what)}</b>
+                <span class="who">{short(who)}</span>
+                {sinceMs > 0 && <span class="since">{age(Math.max(0, model.atMs - sinceMs))}</span>}
+                <span class="why">{short(why)}</span>
+              </button>
+              {remedy !== '' && (
+                <p class="remedy">
+                  <b>To do:</b> <Advice text={remedy} />
+                </p>
+              )}
+              {offer !== '' && (
+                <p class="remedy">
+                  <Advice text={offer} />
+                </p>
+              )}
+            </div>
+            {group && <Effects group={group} go={go} />}
+          </li>
+        ))}
       </ul>
       {rows.length > FEW && (
         <button type="button" class="more" onClick={() => setAll(!all)}>
@@ -190,12 +186,12 @@ function sentencesOf({
   object,
   cause,
   remedy,
-}: CauseUpdate): Pick<Row, 'why' | 'remedy' | 'command'> {
+}: CauseUpdate): Pick<Row, 'why' | 'remedy' | 'offer'> {
   // The cause of an EgressIP or a claim may end with a tenant's text, which is never a command.
-  const command = object.startsWith('egressip') ? '' : lastCommandOf(cause);
+  const [why, offer] = object.startsWith('egressip') ? [cause, ''] : splitAtOffer(cause);
   return {
-    why: cause.slice(0, cause.length - command.length),
-    command,
+    why,
+    offer,
     // A click shows what `sluice why` says.
     remedy: remedy.startsWith('see sluice why') ? '' : remedy,
   };

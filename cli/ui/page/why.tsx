@@ -83,11 +83,13 @@ function Conditions({ answer }: { readonly answer: BgpAnswer | ClaimAnswer }) {
   return (
     <>
       <p class={ready ? 'answer' : 'answer bad'}>{summary}</p>
-      {advice.length > 0 && (
-        <p class="advice">
-          {'phase' in answer ? <Advice text={advice.join(' ')} /> : advice.join(' ')}
-        </p>
-      )}
+      {'phase' in answer
+        ? advice.map((text) => (
+            <p key={text} class="advice">
+              <Advice text={text} />
+            </p>
+          ))
+        : advice.length > 0 && <p class="advice">{advice.join(' ')}</p>}
       <h3>Conditions</h3>
       <ul class="events">
         {answer.conditions.map(({ type, status, reason, message }) => (

@@ -241,6 +241,33 @@ describeInBrowser('the page of sluice ui', function () {
     await cordon(false);
   });
 
+  it('offers the harmless remedy first, and each piece of advice by itself', async function () {
+    this.timeout(120_000);
+    const select = (value: string) =>
+      site.cluster.api.patch('/apis/networking.openshift.io/v1alpha1/cudnbgpconfigs/cluster', {
+        spec: { routerNodeSelector: { bgp_router: value } },
+      });
+    await select('ture');
+    const card = page.locator('.card', { hasText: 'interrupt the last path' });
+    await card.waitFor();
+    const [first, second] = await card.locator('.remedy').allTextContents();
+    assert.match(first ?? '', /^To do: correct the selector .*: kubectl label node /);
+    assert.match(second ?? '', /^to go on and interrupt the last path, run: kubectl annotate /);
+    await select('true');
+    await card.waitFor({ state: 'detached' });
+
+    const commands = ['kubectl get pods', "kubectl exec POD -- vtysh -c 'show bgp summary'"];
+    const advice = commands.map((command) => `See: ${command}`);
+    const json = { phase: 'Configuring', advice, conditions: [] };
+    await page.route('**/api/why?*', (route) => route.fulfill({ json }));
+    await visit('on=cudnbgpconfig/cluster');
+    const offered = page.locator('.details .advice code');
+    await offered.first().waitFor();
+    assert.deepEqual(await offered.allTextContents(), commands);
+    await page.unroute('**/api/why?*');
+    await visit('');
+  });
+
   it('explains a claim that is refused, and then its address and its range', async function () {
     this.timeout(60_000);
     const { api } = site.cluster;
