@@ -106,7 +106,8 @@ export function infoOfAnyCopy(
   stream: string,
 ): Promise<StreamInfo | undefined> {
   const subject = `STREAM.INFO.${stream}`;
-  return hedged(() => unless(notFound.stream, ask<StreamInfo>(connection, subject, {})));
+  const get = (): Promise<StreamInfo> => ask<StreamInfo>(connection, subject, {});
+  return hedged(() => unless(notFound.stream, get()), connection);
 }
 
 /** `replicas` are all servers but the one that answers. */
@@ -127,7 +128,10 @@ export async function storedMessage(
     message: { seq: number; subject: string; time: string; hdrs?: string; data?: string };
   };
   const get = (): Promise<Answer> => ask<Answer>(connection, `STREAM.MSG.GET.${stream}`, which);
-  const found = await hedged(() => unless(notFound.message, unless(notFound.stream, get())));
+  const found = await hedged(
+    () => unless(notFound.message, unless(notFound.stream, get())),
+    connection,
+  );
   if (!found) return undefined;
   const lines = Buffer.from(found.message.hdrs ?? '', 'base64')
     .toString('latin1')

@@ -19,6 +19,7 @@ import {
 import {
   type MsgImpl,
   NatsConnectionImpl,
+  RequestOne,
   setTransportFactory,
 } from 'nats/lib/nats-base-client/internal_mod.js';
 import { ServerImpl } from 'nats/lib/nats-base-client/servers.js';
@@ -35,6 +36,7 @@ import {
   unanswered,
 } from './connection.ts';
 import { RawHeaders } from './headers.ts';
+import { linkTimeout } from './link-timer.ts';
 import { logOn, type NatsLog } from './log.ts';
 import { inboxPrefixOf, knowsBatches, type LogOptions, patience, type Tls } from './options.ts';
 import { AddressCache, destroyWhenSilent, openSocket, type Silence, silences } from './socket.ts';
@@ -58,8 +60,6 @@ const final: ReadonlySet<string> = new Set([
   ErrorCode.AuthenticationExpired,
   ErrorCode.AccountExpired,
 ]);
-
-const PING = new TextEncoder().encode('PING\r\n');
 
 const never = new AbortController().signal;
 
@@ -107,14 +107,16 @@ type Dial = (server: { hostname: string; port: number }) => Promise<Duplex> | Du
 class StreamTransport extends NodeTransport {
   readonly #open: Dial;
   readonly #silence: Silence;
+  readonly #ping: () => void;
   #stream: Duplex | undefined;
   #host = '';
   #isAbandoned = false;
 
-  constructor(open: Dial, silence: Silence) {
+  constructor(open: Dial, silence: Silence, ping: () => void) {
     super();
     this.#open = open;
     this.#silence = silence;
+    this.#ping = ping;
   }
 
   /** The client uses only what every stream has. */
@@ -150,7 +152,7 @@ class StreamTransport extends NodeTransport {
 
   override setupHandlers(): void {
     super.setupHandlers();
-    destroyWhenSilent(this.socket, this.#silence, () => this.send(PING));
+    destroyWhenSilent(this.socket, this.#silence, this.#ping);
   }
 
   /** The client would leave the socket of an attempt open that has timed out. */
@@ -167,8 +169,12 @@ async function connectOver(
   options: ConnectionOptions,
 ): Promise<NatsConnection> {
   const silence = hasLease === true ? silences.withLease : silences.usual;
-  setTransportFactory({ factory: () => new StreamTransport(dial ?? overTcp, silence) });
-  const connection = await NatsConnectionImpl.connect(options);
+  let connection: NatsConnection | undefined = undefined;
+  // The client pairs pings and answers by their order. A ping behind its back would end the next
+  // round trip too early.
+  const ping = (): void => void connection?.flush().catch(() => {});
+  setTransportFactory({ factory: () => new StreamTransport(dial ?? overTcp, silence, ping) });
+  connection = await NatsConnectionImpl.connect(options);
   const { servers } = (connection as NatsConnectionImpl).protocol;
   // The client forgets each server that failed before its first connection.
   const kept = new Set(servers.getServers().map(({ src }) => src));
@@ -221,6 +227,7 @@ function wireOver(connection: NatsConnection, inboxPrefix: string): Connection {
     ready: (signal) => line.ready(signal),
     onChange: (listener) => line.onChange(listener),
     unique: () => nuid.next(),
+    roundTrip: () => roundTrip(connection, line),
     request: (subject, data, given) => request(connection, line, subject, data, given),
     publish: (subject, data, given, reply) => {
       if (connection.isClosed()) return;
@@ -248,6 +255,11 @@ function lineOf(connection: NatsConnection): ConnectionState {
   return line;
 }
 
+async function roundTrip(connection: NatsConnection, line: ConnectionState): Promise<void> {
+  // What was on its way is lost with the connection.
+  if (line.connected()) await line.orBroken(connection.flush()).catch(() => {});
+}
+
 async function request(
   connection: NatsConnection,
   line: ConnectionState,
@@ -255,15 +267,27 @@ async function request(
   data: Uint8Array,
   given: Headers = {},
 ): Promise<Delivery> {
-  const options = { timeout: REQUEST_MS, ...headersOption(given) };
-  const asked = connection.request(subject, data, options);
+  // `connection.request` does the same, but its timeout takes a late answer for a lost one.
+  const { protocol } = connection as NatsConnectionImpl;
+  const { muxSubscriptions } = protocol;
+  const asked = new RequestOne(muxSubscriptions, subject, { timeout: REQUEST_MS }, false);
+  asked.timer.cancel();
   // When the connection breaks first, nothing awaits the client's own rejection.
-  asked.catch(() => {});
+  asked.deferred.catch(() => {});
+  const link = { roundTrip: () => roundTrip(connection, line) };
+  const giveUp = (): void => asked.cancel(NatsError.errorForCode(ErrorCode.Timeout));
+  const timer = linkTimeout(link, REQUEST_MS, giveUp);
   try {
-    return new Received(await line.orBroken(asked));
+    protocol.request(asked);
+    const reply = `${muxSubscriptions.baseInbox}${asked.token}`;
+    connection.publish(subject, data, { reply, ...headersOption(given) });
+    return new Received(await line.orBroken(asked.deferred));
   } catch (error) {
     if (!(error instanceof NatsError) || !doubtful.has(error.code)) throw error;
     throw unanswered(subject, error.message, { cause: error });
+  } finally {
+    timer.stop();
+    muxSubscriptions.cancel(asked);
   }
 }
 

@@ -1,4 +1,5 @@
 /** What the log needs of a NATS connection. Only connect.ts knows the package. */
+import type { Link } from './link-timer.ts';
 
 export type Headers = Readonly<Record<string, string>>;
 
@@ -33,7 +34,7 @@ export interface Subscription {
   close(): void;
 }
 
-export interface Connection {
+export interface Connection extends Link {
   /** What all inboxes of this login begin with, if it can subscribe. */
   readonly inboxPrefix?: string;
   connected(): boolean;
@@ -43,7 +44,10 @@ export interface Connection {
    * Resolves once there is a connection; rejects when `signal` aborts or it was closed for good.
    */
   ready(signal: AbortSignal): Promise<void>;
-  /** Rejects with Unanswered after 2 s, without responders, or when the connection breaks. */
+  /**
+   * Rejects with Unanswered after 2 s of a `LinkTimer`, without responders, or when the connection
+   * breaks.
+   */
   request(subject: string, data: Uint8Array, headers?: Headers): Promise<Delivery>;
   /** Not acknowledged: without a connection, the message is lost. */
   publish(subject: string, data: Uint8Array, headers: Headers, reply?: string): void;

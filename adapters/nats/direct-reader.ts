@@ -5,10 +5,11 @@
 import { isToken, token } from '../../core/events/subject.ts';
 import { StaleWriter } from '../../core/ports.ts';
 import { sleep } from '../clock.ts';
-import { ask, json } from './api.ts';
-import { type Connection, type Delivery, type Subscription, Unanswered } from './connection.ts';
+import { ask } from './api.ts';
+import { Unanswered } from './connection.ts';
+import { type Batch, directGet, type Query } from './direct-get.ts';
 import type { Arrived, Delivered, StreamReading } from './stream-reader.ts';
-import { backOff, REPEAT_MS } from './wait.ts';
+import { backOff } from './wait.ts';
 
 const BATCH = 1_000;
 /** Batches on their way, so that the servers work while this process decodes. */
@@ -86,13 +87,11 @@ export class DirectReader<Message extends { readonly sequence: number }> {
     return { next_by_subj: this.#reading.filter, batch: this.#batch };
   }
 
-  async #get(query: Query): Promise<Batch> {
-    const { isSearch, onProgress } = this.#reading;
+  #get(query: Query): Promise<Batch> {
+    const { isSearch } = this.#reading;
     // At the end of the stream there is little left to search.
     const searches = isSearch === true && 'next_by_subj' in query && this.#pending !== 0;
-    const batch = await directGet(this.#reading, query, searches);
-    if (batch.messages.length > 0) onProgress?.();
-    return batch;
+    return directGet(this.#reading, query, searches);
   }
 
   async #begin(): Promise<void> {
@@ -213,94 +212,4 @@ async function subjectsOf({
     offset += page.length;
     if (page.length === 0 || offset >= total) return { subjects: [...subjects], last };
   }
-}
-
-// One batch of messages by JetStream's direct get (NATS' ADR-31): no consumer is made for it.
-
-export interface Batch {
-  readonly messages: readonly Delivered[];
-  /** How many more match behind these. */
-  readonly pending: number;
-  /** There are more subjects than the server handles at once, and no messages. */
-  readonly tooMany: boolean;
-}
-
-/** The server sends a batch without pauses. */
-const SILENCE_MS = 2_000;
-/** In a search, it loads the files between two matches. It also carries out every repetition. */
-const SEARCH_SILENCE_MS = 10_000;
-
-/** The query as JetStream expects it; without `batch`, there is one message at most. */
-export type Query =
-  | { readonly last_by_subj: string }
-  | { readonly seq: number; readonly next_by_subj?: string }
-  | { readonly multi_last: readonly string[]; readonly up_to_seq?: number }
-  | { readonly batch: number; readonly next_by_subj: string; readonly seq: number }
-  | { readonly batch: number; readonly next_by_subj: string; readonly start_time: string };
-
-/** The last message of a large read. An answer that waits behind these is late, and not lost. */
-const busy = new WeakMap<Connection, Delivery>();
-
-/** Rejects with Unanswered when the batch is incomplete, or there is no such stream. */
-export function directGet(
-  reading: Pick<StreamReading, 'connection' | 'stream' | 'onProgress'>,
-  query: Query,
-  searches: boolean,
-): Promise<Batch> {
-  const { connection, stream, onProgress } = reading;
-  return new Promise((resolve, reject) => {
-    const messages: Delivered[] = [];
-    const attempts: Subscription[] = [];
-    const end = (): void => {
-      clearTimeout(silence);
-      clearInterval(repeat);
-      for (const attempt of attempts) attempt.close();
-    };
-    const fail = (why: string): void => {
-      end();
-      reject(new Unanswered(`direct get from ${stream}: ${why}`));
-    };
-    const receive = (delivery: Delivery): void => {
-      silence.refresh();
-      const { status } = delivery;
-      if (status === 0) messages.push(stored(delivery));
-      if (status === 0 && searches) onProgress?.();
-      if (status === 0 && ('batch' in query || 'multi_last' in query)) return;
-      // 204 = end of the batch, 404 = no messages, 413 = too many subjects.
-      if (![0, 204, 404, 413].includes(status)) return fail(`status ${status}`);
-      end();
-      const pending = Number(delivery.header('Nats-Num-Pending'));
-      resolve({ messages, pending, tooMany: status === 413 });
-    };
-    // NATS gives each request to any server, also to a dead one. The first to answer is followed.
-    const send = (): void => {
-      const attempt: Subscription = connection.subscribe((delivery) => {
-        if (messages.length === 0) {
-          clearInterval(repeat);
-          for (const other of attempts) if (other !== attempt) other.close();
-        }
-        if ('up_to_seq' in query) busy.set(connection, delivery);
-        receive(delivery);
-      });
-      attempts.push(attempt);
-      connection.publish(`$JS.API.DIRECT.GET.${stream}`, json(query), {}, attempt.inbox);
-    };
-    send();
-    const silence = setTimeout(() => fail('no answer'), searches ? SEARCH_SILENCE_MS : SILENCE_MS);
-    let seen = busy.get(connection);
-    let ticks = 0;
-    const repeat = setInterval(() => {
-      const isDue = !searches || Number.isInteger(Math.log2(++ticks));
-      if (isDue && seen === busy.get(connection) && connection.connected()) send();
-      seen = busy.get(connection);
-    }, REPEAT_MS);
-  });
-}
-
-/** The message as it was stored: it arrives on the subject of the inbox. */
-function stored(delivery: Delivery): Delivered {
-  const subject = delivery.header('Nats-Subject');
-  const sequence = Number(delivery.header('Nats-Sequence'));
-  const { data, header } = delivery;
-  return { delivery: { subject, reply: '', data, status: 0, header }, sequence };
 }

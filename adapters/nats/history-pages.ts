@@ -2,7 +2,7 @@
 import type { Cause } from '../../core/events/event.ts';
 import { streamInfo } from './api.ts';
 import { type Connection, Unanswered } from './connection.ts';
-import { directGet, type Query } from './direct-reader.ts';
+import { directGet, type Query } from './direct-get.ts';
 import { originOf, type Read, readOf } from './history-reader.ts';
 import type { Delivered } from './stream-reader.ts';
 import { streamName, subjectsOf } from './streams.ts';

@@ -22,7 +22,7 @@ export interface ReadOptions {
   readonly from: 'last-per-subject' | 'all' | 'new';
   /** Continues with new events; otherwise it stops at the end. */
   readonly follow: boolean;
-  /** Called for each batch of messages. In a large log, many come before the first event. */
+  /** Called for each message that arrives. In a large log, many come before the first event. */
   readonly onProgress?: () => void;
 
   // The rest only saves work: other events may come nevertheless.

@@ -7,6 +7,7 @@ import type { Connection } from './connection.ts';
 import { historyPages, type HistoryPages } from './history-pages.ts';
 import { type Read, read, type ReadOptions, startOf } from './history-reader.ts';
 import { leaseStore } from './lease.ts';
+import type { Link } from './link-timer.ts';
 import { answerFor, type CopyStatus, type ServiceNow, servicesNow } from './services.ts';
 import type { StreamReading } from './stream-reader.ts';
 import {
@@ -25,7 +26,7 @@ import { subscribe } from './subscribe.ts';
 import { gatherLeaders, purge, storedBytes } from './upkeep.ts';
 import { appendEvents } from './writer.ts';
 
-export interface NatsLog extends Log, CheckpointLog {
+export interface NatsLog extends Log, CheckpointLog, Link {
   connected(): boolean;
   /** Why NATS has not stored the waiting events for a while, in its own words; else ''. */
   refusal?(): string;
@@ -167,6 +168,7 @@ export function logOn(connection: Connection, place: Place, close: () => Promise
     history: historyPages(connection, place.prefix, skip),
     ...others(connection, place, known),
     connected: () => connection.connected() && appends.refusal === '',
+    roundTrip: async () => connection.roundTrip?.(),
     refusal: () => (connection.connected() ? appends.refusal : ''),
     onChange: (listener) => void connection.onChange(listener),
     hurry: (streams) => pace.set(streams),

@@ -6,10 +6,10 @@ import { MAX_SKEW_MS } from '../../core/clock-skew.ts';
 import { type ServiceName, serviceNames } from '../../core/events/event.ts';
 import { listOf, parseJson, property, textOf } from '../../core/json.ts';
 import type { Assurance, Overview } from '../../core/service.ts';
-import { sleep } from '../clock.ts';
 import { isTransient, json, storedMessage } from './api.ts';
 import { type Connection, type Delivery, Unanswered } from './connection.ts';
 import { leaseStream, leaseSubject } from './lease.ts';
+import { linkSleep } from './link-timer.ts';
 
 /** What one replica of a service reports about itself. */
 export interface CopyStatus {
@@ -136,9 +136,9 @@ export async function servicesNow(
     const end = AbortSignal.any([signal, answered.signal]);
     for (const [index, waitMs] of WAITS_MS.entries()) {
       if (index > 0 && !end.aborted) ask();
-      await sleep(waitMs, end);
+      await linkSleep(connection, waitMs, end);
     }
-    await sleep(GRACE_MS, signal);
+    await linkSleep(connection, GRACE_MS, signal);
     const leases = await reading;
     if (leases === undefined && serviceNames.every((service) => copiesOf(service).length === 0))
       throw new Unanswered('neither JetStream nor a component answers');

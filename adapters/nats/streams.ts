@@ -59,6 +59,10 @@ export function streamName(prefix: string, stream: StreamName): string {
   return `${prefix}_${stream}`.toUpperCase();
 }
 
+/** Whether `streamName` gives this name to the stream, with any prefix. */
+export const isNameOf = (name: string, stream: StreamName): boolean =>
+  name.endsWith(`_${stream.toUpperCase()}`);
+
 /** All events of a stream: `sluice.watcher.>`. */
 export function subjectsOf(prefix: string, stream: StreamName, rest = '>'): string {
   return `${prefix}.${stream === 'history' ? '*' : stream}.${rest}`;

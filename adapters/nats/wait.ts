@@ -1,11 +1,9 @@
 /** How the log waits: for the next attempt, and for the next event. */
 import { backoffMs } from '../../core/backoff.ts';
 import { sleep } from '../clock.ts';
+import { type Link, LinkTimer } from './link-timer.ts';
 
 const RETRY = { firstMs: 50, longestMs: 250 };
-
-/** How long a request waits for its answer before it is sent once more. */
-export const REPEAT_MS = 250;
 
 /** Waits before the next attempt, but not after the first failure. */
 export function backOff(failures: number, signal: AbortSignal): Promise<void> {
@@ -16,17 +14,14 @@ export function backOff(failures: number, signal: AbortSignal): Promise<void> {
 /**
  * A request to a dead leader vanishes, and its successor never gets it. So the request is repeated
  * while the first attempt waits. Any success counts, but only the failure of the first: a copy of a
- * guarded write is refused when the original is merely slow.
+ * guarded write is refused when the original is merely slow. Without `link`, a late answer
+ * counts as lost.
  */
-export function hedged<Answer>(attempt: () => Promise<Answer>): Promise<Answer> {
+export function hedged<Answer>(attempt: () => Promise<Answer>, link: Link = {}): Promise<Answer> {
   const { promise, resolve, reject } = Promise.withResolvers<Answer>();
-  const repeat = (): void => {
-    timer = setTimeout(repeat, REPEAT_MS);
-    attempt().then(resolve, () => {});
-  };
-  let timer = setTimeout(repeat, REPEAT_MS);
+  const timer = new LinkTimer(link, () => void attempt().then(resolve, () => {}));
   attempt().then(resolve, reject);
-  return promise.finally(() => clearTimeout(timer));
+  return promise.finally(() => timer.stop());
 }
 
 /** Everything that has arrived by now is handled first. */

@@ -1,5 +1,6 @@
 /** Which components run now, and what an answer is worth if one does not. */
 import type { Health } from '../../analysis/problems.ts';
+import { withinLinkTime } from '../../adapters/nats/link-timer.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
 import type { CopyStatus, ServiceNow } from '../../adapters/nats/services.ts';
 import { streamFaults } from '../../adapters/nats/streams.ts';
@@ -11,10 +12,7 @@ import { type Readable, readLatest, readToEnd } from './read.ts';
 import type { Terminal } from './terminal.ts';
 
 /** A log that also knows which components run. */
-export interface Answering
-  extends Readable,
-    Pick<NatsLog, 'servicesNow'>,
-    Partial<Pick<NatsLog, 'streamHealth'>> {
+export interface Answering extends Readable, Pick<NatsLog, 'servicesNow'> {
   /** It was made from objects alone: no component answers, and this is what it cannot know. */
   readonly direct?: Pick<Components, 'warnings' | 'unconfirmed' | 'note'>;
 }
@@ -197,9 +195,10 @@ async function expectationOf(
 /** Whether a watcher has ever listed the cluster, as far as the log shows at once. */
 async function hasSynced(log: Readable, signal: AbortSignal): Promise<boolean> {
   const last = { streams: ['watcher'], filter: 'sync.cluster', from: 'last-per-subject' } as const;
-  const briefly = AbortSignal.any([signal, AbortSignal.timeout(LOG_MS / 2)]);
-  for await (const _ of log.read({ ...last, follow: false }, briefly)) return true;
-  return false;
+  return withinLinkTime(log, LOG_MS / 2, signal, async (briefly) => {
+    for await (const _ of log.read({ ...last, follow: false }, briefly)) return true;
+    return false;
+  });
 }
 
 function componentOf(

@@ -1,6 +1,6 @@
 /** Reads the last events, and of a large log only the EgressIPs that matter (ADR 73). */
-import { sleep } from '../../adapters/clock.ts';
 import type { Read, ReadOptions } from '../../adapters/nats/history-reader.ts';
+import { linkSleep } from '../../adapters/nats/link-timer.ts';
 import type { CopyStatus } from '../../adapters/nats/services.ts';
 import { abridge, warnedNames } from '../../analysis/abridged.ts';
 import { type Focus, unreadFor } from '../../analysis/excerpt.ts';
@@ -46,7 +46,8 @@ export async function readSnapshot(
     const { outcomes, outcomesAt = end } = await wanted.shortcut;
     if (stream === 'publisher') return outcomesAt === end ? outcomes : undefined;
     // The watcher's stream may be too small for this question.
-    const late = stream === 'watcher' ? [] : [sleep(ASSURANCE_MS, signal).then(() => undefined)];
+    const late =
+      stream === 'watcher' ? [] : [linkSleep(log, ASSURANCE_MS, signal).then(() => undefined)];
     const names = await Promise.race([ofWatcher.promise, ...late]);
     short ??= names;
     return names;

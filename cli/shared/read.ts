@@ -1,17 +1,22 @@
 /** Reads the log to its end, for commands that answer once. */
 import type { Read, ReadOptions } from '../../adapters/nats/history-reader.ts';
+import { type Link, LinkTimer, STEP_MS } from '../../adapters/nats/link-timer.ts';
 import type { NatsLog } from '../../adapters/nats/log.ts';
-import type { StreamName } from '../../adapters/nats/streams.ts';
+import { isNameOf, type StreamName } from '../../adapters/nats/streams.ts';
 import type { Cause, ServiceName } from '../../core/events/event.ts';
 import { exit, Failure } from './failure.ts';
 
 /** The part of the log that the commands use. */
-export type Readable = Pick<NatsLog, 'read'>;
+export type Readable = Pick<NatsLog, 'read'> &
+  Link &
+  Partial<Pick<NatsLog, 'connected' | 'streamHealth'>>;
 
-/** Without an event for this long, the log does not exist. */
+/** A read ends after so long without a message, in the time of a `LinkTimer`. */
 const SILENCE_MS = 5_000;
 /** To find the past of one object, NATS may have to load gigabytes from its disk. */
 const SEARCH_SILENCE_MS = 30_000;
+/** Even a search waits only this long for a new connection. */
+const MAX_OFFLINE_MS = 10_000;
 
 /**
  * All events until the end of the log. Throws Failure 69 when nothing comes for `silenceMs`,
@@ -27,10 +32,14 @@ export async function* readToEnd(
   const within = AbortSignal.any([signal, silence.signal]);
   let isWaiting = true;
   let hasBegun = false;
-  const timer = setTimeout(() => isWaiting && silence.abort(), silenceMs);
+  let offlineMs = 0;
+  const timer = new LinkTimer(log, (waitedMs) => {
+    offlineMs = isOffline(log) ? offlineMs + STEP_MS : 0;
+    if (isWaiting && (waitedMs >= silenceMs || offlineMs >= MAX_OFFLINE_MS)) silence.abort();
+  });
   const onProgress = (): void => {
     hasBegun = true;
-    timer.refresh();
+    timer.restart();
   };
   try {
     for await (const read of log.read({ ...options, follow: false, onProgress }, within)) {
@@ -40,11 +49,24 @@ export async function* readToEnd(
       onProgress();
     }
   } finally {
-    clearTimeout(timer);
+    timer.stop();
   }
   // Part of the log must not be mistaken for all of it.
   if (signal.aborted) throw interrupted();
-  if (silence.signal.aborted) throw (hasBegun ? brokenOff : noLog)(silenceMs);
+  if (!silence.signal.aborted) return;
+  if (!hasBegun && !isOffline(log) && (await lacksAny(log, options.streams)))
+    throw new NoLog(silenceMs);
+  if (isOffline(log)) throw disconnected();
+  throw (hasBegun ? brokenOff : unsent)(silenceMs);
+}
+
+const isOffline = (log: Readable): boolean => log.connected?.() === false;
+
+/** Whether NATS itself says that a stream does not exist. Silence does not prove that. */
+async function lacksAny(log: Readable, streams: readonly StreamName[]): Promise<boolean> {
+  const all = (await log.streamHealth?.().catch(() => undefined)) ?? [];
+  const missing = all.filter(({ state }) => state === 'missing');
+  return missing.some(({ stream }) => streams.some((one) => isNameOf(stream, one)));
 }
 
 /** The exit code of a program that Ctrl-C ended. */
@@ -98,16 +120,30 @@ export async function readAt(
   return events;
 }
 
-/** Whether there is a log, known within two seconds; also true when `signal` aborts before. */
+/** False only if NATS says so, which takes two seconds. */
 export async function hasLog(log: Readable, signal: AbortSignal): Promise<boolean> {
-  const last = { streams: ['watcher'], from: 'last-per-subject' } as const;
+  const oldest = { streams: ['watcher'], from: 'all', isBrief: true } as const;
   try {
-    for await (const _ of readToEnd(log, last, signal, 2_000)) return true;
+    for await (const _ of readToEnd(log, oldest, signal, 2_000)) return true;
     return true;
-  } catch {
-    return signal.aborted;
+  } catch (error) {
+    return !(error instanceof NoLog);
   }
 }
+
+const disconnected = (): Failure =>
+  new Failure(
+    exit.unavailable,
+    'the connection to NATS broke while reading the event log, and has not returned. ' +
+      'Check your network and try again, or check the servers: sluice check',
+  );
+
+const unsent = (silenceMs: number): Failure =>
+  new Failure(
+    exit.unavailable,
+    `NATS is connected, but sent nothing of the event log for ${silenceMs / 1000} s. ` +
+      'Of three NATS servers, two must run. Try again, or check them: sluice check',
+  );
 
 const brokenOff = (silenceMs: number): Failure =>
   new Failure(
@@ -116,10 +152,12 @@ const brokenOff = (silenceMs: number): Failure =>
       'Try again, or check its servers: sluice check',
   );
 
-const noLog = (silenceMs: number): Failure =>
-  new Failure(
-    exit.unavailable,
-    `NATS answers, but has no event log (waited ${silenceMs / 1000} s). ` +
-      'Check that Sluice runs and that --prefix is right. Of three NATS servers, two must run. ' +
-      'List the streams: nats stream ls',
-  );
+class NoLog extends Failure {
+  constructor(silenceMs: number) {
+    super(
+      exit.unavailable,
+      `NATS answers, but has no event log (waited ${silenceMs / 1000} s). ` +
+        'Check that Sluice runs and that --prefix is right. List the streams: nats stream ls',
+    );
+  }
+}

@@ -2,6 +2,7 @@
 import { sleep } from '../../adapters/clock.ts';
 import { isTransient } from '../../adapters/nats/api.ts';
 import type { Read } from '../../adapters/nats/history-reader.ts';
+import { type Link, linkSleep } from '../../adapters/nats/link-timer.ts';
 import type { Settings } from '../../analysis/snapshot.ts';
 import { serviceNames } from '../../core/events/event.ts';
 import {
@@ -47,7 +48,7 @@ export async function status(log: Answering, ask: StatusAsk, terminal: Terminal)
   const known = answers.catch(() => undefined);
   const amend = async (events: readonly Read[]): Promise<readonly Read[]> =>
     withoutOldPods(events, (await known) ?? { all: [] });
-  const shortcut = shortcutOf(known, answered.promise, ask, terminal);
+  const shortcut = shortcutOf(log, known, answered.promise, ask, terminal);
   const [reading, asked] = await Promise.allSettled([
     readSnapshot(log, { ...ask, shortcut, amend }, terminal.signal),
     answers,
@@ -83,13 +84,15 @@ export async function status(log: Answering, ask: StatusAsk, terminal: Terminal)
 
 /** What the components assure, if they answer soon, and if it suffices for this question. */
 async function shortcutOf(
+  link: Link,
   answers: Promise<Components | undefined>,
   answered: Promise<void>,
   { output, rows, headers, watch, node, names = [] }: StatusAsk,
   { signal }: Terminal,
 ): Promise<Shortcut> {
   // The limit does not count the reads that follow the answers: they queue behind all nodes.
-  const isPrompt = await Promise.race([answered.then(() => true), sleep(ASSURANCE_MS, signal)]);
+  const late = linkSleep(link, ASSURANCE_MS, signal);
+  const isPrompt = await Promise.race([answered.then(() => true), late]);
   const found = isPrompt && (await answers);
   if (!found) return {};
   const assigner = leaderOf(found, 'assigner');

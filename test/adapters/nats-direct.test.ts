@@ -4,7 +4,7 @@ import { mock } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import type { Connection, Delivery } from '../../adapters/nats/connection.ts';
 import { DirectReader } from '../../adapters/nats/direct-reader.ts';
-import { REPEAT_MS } from '../../adapters/nats/wait.ts';
+import { STEP_MS } from '../../adapters/nats/link-timer.ts';
 
 const nodes = Array.from({ length: 2_000 }, (_, index) => `sluice.watcher.node.n${index}`);
 const subjects = ['sluice.watcher.egressip.web', 'sluice.watcher.egressip.other', ...nodes];
@@ -75,7 +75,7 @@ async function answerAll(request: Request | undefined) {
 }
 
 describe('a read of many subjects', () => {
-  beforeEach(() => mock.timers.enable({ apis: ['setInterval'] }));
+  beforeEach(() => mock.timers.enable({ apis: ['setTimeout'] }));
   afterEach(() => mock.timers.reset());
 
   it('begins with the nodes, before it is known which EgressIPs matter', async () => {
@@ -97,9 +97,9 @@ describe('a read of many subjects', () => {
     const { seen, stop } = await reading();
     const [first] = seen.requests;
     await answerAll(first);
-    mock.timers.tick(REPEAT_MS);
+    mock.timers.tick(STEP_MS);
     assert.equal(seen.requests.length, 2);
-    mock.timers.tick(REPEAT_MS);
+    mock.timers.tick(STEP_MS);
     assert.equal(seen.requests.length, 3);
     seen.closed = 0;
     stop.abort();

@@ -4,7 +4,7 @@ import { mock } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import type { Connection } from '../../adapters/nats/connection.ts';
 import { DirectReader } from '../../adapters/nats/direct-reader.ts';
-import { REPEAT_MS } from '../../adapters/nats/wait.ts';
+import { STEP_MS } from '../../adapters/nats/link-timer.ts';
 import { type Readable, readToEnd } from '../../cli/shared/read.ts';
 import { forever } from './nats-words.ts';
 
@@ -41,7 +41,7 @@ async function search(more = {}) {
 }
 
 async function pass(ms: number) {
-  for (let left = ms; left > 0; left -= REPEAT_MS) mock.timers.tick(REPEAT_MS);
+  for (let left = ms; left > 0; left -= STEP_MS) mock.timers.tick(STEP_MS);
   await turn();
 }
 
@@ -63,7 +63,7 @@ describe('a search of a long stream', () => {
 
   it('is repeated less and less often, because NATS carries out each request', async () => {
     const { seen, stop } = await search();
-    await pass(REPEAT_MS);
+    await pass(STEP_MS);
     assert.equal(seen.queries.length, 2);
     await pass(9_000);
     assert.equal(seen.queries.length, 7);

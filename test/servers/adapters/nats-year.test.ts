@@ -119,14 +119,14 @@ describe('an old event log', function () {
   it('gives the last events of many subjects without reading the earlier ones', async () => {
     const events = Array.from({ length: 6_000 }, (_, index) => gone(`n${index % 1_500}`));
     await log.append('watcher', events, 0, forever);
-    let batches = 0;
+    let messages = 0;
     const options = { streams: ['watcher'], from: 'last-per-subject', follow: false } as const;
-    const read = await allOf(log.read({ ...options, onProgress: () => batches++ }, forever));
+    const read = await allOf(log.read({ ...options, onProgress: () => messages++ }, forever));
     assert.deepEqual(
       read.map(({ sequence }) => sequence),
       Array.from({ length: 1_500 }, (_, index) => 4_501 + index),
     );
-    assert.equal(batches, 2);
+    assert.equal(messages, 1_500);
   });
 
   it('is not called missing while its batches arrive', async () => {
