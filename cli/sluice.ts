@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /** The program `sluice`: connects `main.ts` to the terminal and to signals. */
 import { main } from './main.ts';
+import { withProgressLine } from './shared/progress-line.ts';
 import { standardOutput } from './shared/standard-output.ts';
 import type { Terminal } from './shared/terminal.ts';
 
@@ -24,7 +25,12 @@ const terminal: Terminal = {
   signal: stop.signal,
 };
 
-const code = await main(process.argv.slice(2), terminal);
+// In a pipe, the line would disturb a pager on the same screen.
+const showsProgress = terminal.screen && stderr.isTTY === true && env['TERM'] !== 'dumb';
+// A terminal of unknown size has 0 columns.
+const screen = showsProgress ? withProgressLine(terminal, () => stderr.columns || 80) : terminal;
+
+const code = await main(process.argv.slice(2), screen);
 // `exit` alone would cut off output that a pipe has not taken yet.
 await output.flush();
 // Not `exitCode`: an abandoned connection attempt would keep the program running.

@@ -13,6 +13,7 @@ import { warned, warningLines } from './components.ts';
 import { majorityOf } from './majority.ts';
 import { exit, Failure } from './failure.ts';
 import { checkFiles, logOptionsOf } from './login.ts';
+import { ReadProgress } from './read-progress.ts';
 import type { Terminal } from './terminal.ts';
 
 /** People wait for the answer: a connection may not take longer than this. */
@@ -79,9 +80,11 @@ export async function withLog<T>(
   try {
     const onIgnored = (why: string): void => void ignored.add(why);
     const log = await opened({ ...way.settings, onIgnored }, way.place);
+    const progress = progressOf(options, terminal);
     try {
-      return await use(log, way.place, way.cluster);
+      return await use(progress?.watching(log) ?? log, way.place, way.cluster);
     } finally {
+      progress?.end();
       await log.close();
     }
   } finally {
@@ -89,6 +92,12 @@ export async function withLog<T>(
       terminal.err(`Ignored unreadable events in the log: ${list([...ignored])}\n`);
     await way.close?.();
   }
+}
+
+/** Undefined where the output is for programs. */
+function progressOf(options: Options, { progress }: Terminal): ReadProgress | undefined {
+  const isJson = options['output'] === 'json' || options['archive'] === true;
+  return progress === undefined || isJson ? undefined : new ReadProgress(progress);
 }
 
 /** How to reach the log, and what to call its place in messages: never with a password. */

@@ -15,6 +15,8 @@ export interface Terminal {
   readonly resume?: () => void;
   /** If `out` is a file, makes what was flushed survive a loss of power. */
   readonly sync?: () => void;
+  /** Replaces the line of progress on a screen; '' removes it. Absent = there is no screen. */
+  readonly progress?: (text: string) => void;
   /** Whether `out` shows colours: a terminal, and NO_COLOR is not set. */
   readonly colours: boolean;
   /** Whether `out` is a screen that can be cleared. */

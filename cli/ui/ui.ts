@@ -21,7 +21,9 @@ export interface UiAsk extends LiveOptions {
 
 /** Exit code 0 after Ctrl-C. Throws Failure 69 where there is no log, or the port is in use. */
 export async function ui(log: Answering, ask: UiAsk, terminal: Terminal): Promise<number> {
-  if (log.direct === undefined) terminal.err('Reading the event log …\n');
+  // A screen has the line of progress instead.
+  if (log.direct === undefined && terminal.progress === undefined)
+    terminal.err('Reading the event log …\n');
   const live = new Live(log, ask, terminal);
   await live.load();
   const secret = (): string => randomBytes(24).toString('base64url');
