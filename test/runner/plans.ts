@@ -59,7 +59,7 @@ const waiting: readonly string[] = [
   'contract/{probes,routings}.test.ts',
   'real/bgp/last-path.test.ts',
   'real/rollouts/**',
-  'servers/cli/tail-follow.test.ts',
+  'servers/cli/{slow-link,tail-follow}.test.ts',
   'servers/cluster/api-rollout.test.ts',
   'servers/clouds/{clouds,moves}.test.ts',
 ];
@@ -101,7 +101,7 @@ const features: readonly string[] = [
   'servers/cluster/{api-rollout,claims,claims-restore,nats,probes,replicas,shadow}.test.ts',
   'servers/advice/**',
   'servers/clouds/moves.test.ts',
-  'servers/cli/{page,pools-webhook,sluice,support-bundle-process,tail-follow}.test.ts',
+  'servers/cli/{page,pools-webhook,slow-link,sluice,support-bundle-process,tail-follow}.test.ts',
 ];
 
 /** The faults for which Sluice has its own clients of NATS and Kubernetes (ADR 5, ADR 17). */
