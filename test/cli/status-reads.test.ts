@@ -1,5 +1,6 @@
 /** `sluice status` reads earlier decisions only of earlier releases, for rows that it prints. */
 import assert from 'node:assert/strict';
+import type { ReadOptions } from '../../adapters/nats/history-reader.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
 import type { Answering } from '../../cli/shared/components.ts';
 import { status, type StatusAsk } from '../../cli/status/status.ts';
@@ -20,20 +21,34 @@ const scene = (): Scene =>
     .see(egressIP('web', ['203.0.113.9', '203.0.113.10'], where(pool)))
     .publish();
 
+/** The search for incidents reads so many events of a stream at most. */
+const limits: Readonly<Record<string, number>> = { assigner: 1_000, watcher: 3_000 };
+
+function assertLimited(options: ReadOptions, events: readonly StoredEvent[]): void {
+  if (options.isBrief === true) return;
+  for (const name of options.streams) {
+    const after = options.after?.[name] ?? 0;
+    const asked = events.filter(({ stream, sequence }) => stream === name && sequence > after);
+    assert.ok(asked.length <= (limits[name] ?? -1), `it reads ${asked.length} events of ${name}`);
+  }
+}
+
 async function run(
   more: Partial<StatusAsk>,
   written: (stored: StoredEvent) => StoredEvent = byEarlierRelease,
+  { events, nowMs }: Scene = scene(),
 ): Promise<{ text: string; filters: string[] }> {
-  const { events, nowMs } = scene();
   const [log, screen] = [logOf(events.map(written)), screenAt(nowMs)];
   const filters: string[] = [];
+  const unfiltered: ReadOptions[] = [];
   const read: Answering['read'] = (options, signal) => {
-    // The reads without a filter are those for the incidents, which have a limit.
     if (options.from === 'all' && options.filter !== undefined) filters.push(options.filter);
+    if (options.from === 'all' && options.filter === undefined) unfiltered.push(options);
     return log.read(options, signal);
   };
   const ask = { output: 'table', watch: false, headers: true, settings, place: '' } as const;
   await status({ ...log, read }, { ...ask, ...more }, screen);
+  for (const options of unfiltered) assertLimited(options, events);
   return { text: screen.text(), filters };
 }
 
@@ -59,6 +74,13 @@ describe('sluice status in a large cluster', () => {
   it('gives the same JSON without any past where the decisions tell since when', async () => {
     const { text } = await run({ output: 'json' });
     assert.deepEqual(await run({ output: 'json' }, (stored) => stored), { text, filters: [] });
+  });
+
+  it('reads only the end of a long stream for the incidents', async () => {
+    const addressOf = (n: number): string => `10.9.${n >> 7}.${1 + (n % 128)}`;
+    const more = range(1_000).map((n) => egressIP(`f${n}`, [addressOf(n)], where(pool)));
+    const { text } = await run({}, (stored) => stored, scene().see(...more));
+    assert.match(text, /^RECENT +not all events before/m);
   });
 
   it('keeps no state for deleted names', () => {
