@@ -1,13 +1,18 @@
 /** Groups the moves, lost addresses and lost BGP sessions of the log by their cause (ADR 82). */
 import type { Event, ServiceName, StoredEvent } from '../core/events/event.ts';
+import type { Span } from './coverage.ts';
 import { AddressHits, type HitAddress } from './incidents/addresses.ts';
 import { inCausalOrder } from './incidents/order.ts';
 import { type HitSession, SessionHits } from './incidents/sessions.ts';
 import { type IncidentCause, type Trigger, Triggers } from './incidents/triggers.ts';
+import { earliestOf, unwatchedIn } from './incidents/unwatched.ts';
 import { compareNames } from './status.ts';
 
 export { Departures } from './incidents/harm.ts';
+export { keptWith, showsLoss } from './incidents/lasting.ts';
+export { HitNamespaces, tellsNamespaces } from './incidents/namespaces.ts';
 export { factsBehind } from './incidents/order.ts';
+export { unwatchedIn };
 export type { HitAddress, HitSession, IncidentCause, Trigger };
 
 export interface Incident {
@@ -16,6 +21,8 @@ export interface Incident {
   readonly triggers: readonly [Trigger, ...Trigger[]];
   /** When Sluice learned of the first trigger. The traffic may have stopped earlier. */
   readonly startMs: number;
+  /** Its beginning was not seen, and may lie as early as this; 0 = at any time before. */
+  readonly earliestMs?: number;
   /** When the last address or session was lost, or came back. */
   readonly lastMs: number;
   readonly isOver: boolean;
@@ -25,7 +32,7 @@ export interface Incident {
 }
 
 export interface IncidentScope {
-  /** Incidents in which nothing has happened since then are left out. */
+  /** Incidents that were over by then are left out. */
   readonly sinceMs?: number | undefined;
   /** The events may lack earlier statuses. A move that they do not confirm is then left out. */
   readonly statusesSinceMs?: number | undefined;
@@ -44,6 +51,7 @@ const usedKinds: ReadonlySet<Event['kind']> = new Set([
   ...(['NodeObserved', 'NodeDeleted', 'ReachabilityObserved', 'ReachabilityForgotten'] as const),
   ...(['EgressIPObserved', 'EgressIPDeleted', 'EgressIPDecided', 'EgressIPForgotten'] as const),
   ...(['SessionObserved', 'SessionDeleted', 'BgpConfigObserved', 'WayReported'] as const),
+  'Synced',
 ]);
 
 /** Whether `incidentsOf` has a use for the event. */
@@ -51,7 +59,7 @@ export const bearsOnIncidents = ({ event, isUndated }: StoredEvent): boolean =>
   !isUndated && usedKinds.has(event.kind);
 
 const usedObjects: RegExp =
-  /^(?:node|probe|egressip|bgpsession|cudnbgpconfig|bgpcloudconfiguration)\//;
+  /^(?:sync|node|probe|egressip|bgpsession|cudnbgpconfig|bgpcloudconfiguration)\//;
 
 /** The same, as far as a subject tells. `object` is `node/worker-4`. */
 export const mayBearOnIncidents = (stream: ServiceName, object: string): boolean =>
@@ -77,9 +85,23 @@ export function incidentsOf(
       ? (names.length === 0 || names.includes(hit.egressIP)) && hit.from === (node ?? hit.from)
       : names.length === 0 && hit.node === (node ?? hit.node);
   const hits = [...addresses.all, ...sessions.all].filter(isAsked);
-  return groupsOf(hits)
-    .map(incidentOf)
-    .filter(({ lastMs }) => lastMs >= sinceMs);
+  const unwatched = unwatchedIn(ordered);
+  return groupsOf(withFirstTriggers(hits))
+    .map((group) => incidentOf(group, unwatched))
+    .filter((incident) => reaches(incident, sinceMs));
+}
+
+/** Whether it has gone on until that time, or longer. */
+export const reaches = ({ isOver, lastMs }: Incident, atMs: number): boolean =>
+  !isOver || lastMs >= atMs;
+
+/** If addresses left a node before its failure was confirmed, all its losses count from then. */
+function withFirstTriggers(hits: readonly Hit[]): readonly Hit[] {
+  const used = new Set(hits.map(({ trigger }) => trigger));
+  return hits.map((hit) => {
+    const { suspicion } = hit.trigger;
+    return suspicion !== undefined && used.has(suspicion) ? { ...hit, trigger: suspicion } : hit;
+  });
 }
 
 const isAddress = (hit: Hit): hit is HitAddress => 'address' in hit;
@@ -99,7 +121,9 @@ function groupsOf(hits: readonly Hit[]): readonly Group[] {
   const byObject = new Map<string, Group>();
   const byCause = new Map<string, { readonly group: Group; readonly atMs: number }>();
   for (const [trigger, own] of byTrigger.sort(([a], [b]) => a.atMs - b.atMs)) {
-    const { cause, object, atMs } = trigger;
+    const { object, atMs, maintenance } = trigger;
+    // A crash must not hide among the reboots of an upgrade.
+    const cause = maintenance === undefined ? trigger.cause : `${trigger.cause} in maintenance`;
     const [kind] = object.split('/');
     const [objectKey, causeKey] = [`${cause} ${object}`, `${cause} ${kind}`];
     const repeated = byObject.get(objectKey);
@@ -120,13 +144,15 @@ function groupsOf(hits: readonly Hit[]): readonly Group[] {
   return groups;
 }
 
-function incidentOf({ triggers, hits, lastMs }: Group): Incident {
-  const [{ cause, atMs: startMs }] = triggers;
+function incidentOf({ triggers, hits, lastMs }: Group, unwatched: readonly Span[]): Incident {
+  const [{ cause, atMs: startMs, isLate }] = triggers;
+  const earliestMs = isLate ? 0 : earliestOf(startMs, unwatched);
   const sorted = hits.toSorted((a, b) => compareNames(nameOf(a), nameOf(b)) || a.leftMs - b.leftMs);
   return {
     cause,
     triggers,
     startMs,
+    ...(earliestMs !== undefined && { earliestMs }),
     lastMs,
     isOver: hits.every(({ endMs }) => endMs !== undefined),
     addresses: sorted.filter(isAddress),

@@ -1,6 +1,6 @@
 /** Sentences for people, the same in `sluice tail` and `why`, in Kubernetes Events and in logs. */
 import { parseCidr } from './address.ts';
-import { GATEWAY_CONFIG } from './annotations.ts';
+import { GATEWAY_CONFIG, type Labels } from './annotations.ts';
 import type { Placement, Refusal } from './events/decision.ts';
 import type { StoredEvent } from './events/event.ts';
 import { topicOf } from './events/subject.ts';
@@ -21,6 +21,17 @@ export function moment(atMs: number, nowMs: number): string {
 export function list(names: readonly string[], most = 3, separator = ', '): string {
   if (names.length <= most) return names.join(separator);
   return `${names.slice(0, most).join(separator)} and ${names.length - most} more`;
+}
+
+/** `lost label a=b`, `got label c`. */
+export function labelChanges(before: Labels, now: Labels): string[] {
+  const lost = Object.keys(before).filter((key) => now[key] !== before[key]);
+  const got = Object.keys(now).filter((key) => now[key] !== before[key]);
+  const report = (labels: Labels) => (key: string) => (labels[key] ? `${key}=${labels[key]}` : key);
+  return [
+    ...(lost.length === 0 ? [] : [`lost label ${list(lost.map(report(before)))}`]),
+    ...(got.length === 0 ? [] : [`got label ${list(got.map(report(now)))}`]),
+  ];
 }
 
 /** The first sentences, and how many more there are. */

@@ -59,6 +59,11 @@ export interface StatusKnowledge {
   readonly sinceMs: number;
 }
 
+/**
+ * In an ordinary move from a to b, the decision sets `underWay` to the departure from a, and
+ * `decided` to b. The next status sets `inStatus` to b, and `#settle` ends the departure. If a
+ * second decision takes the address from b before that status, its departure waits in `early`.
+ */
 export class AddressHits {
   readonly #triggers: Triggers;
   readonly #knowledge: StatusKnowledge;
@@ -143,11 +148,16 @@ export class AddressHits {
     const tracked = this.#trackedOf(name, address);
     const elsewhere = tracked.inStatus?.node === from ? undefined : tracked.inStatus;
     const leftMs = (followed && elsewhere?.sinceMs) ?? stored.atMs;
-    const linked = factsBehind(stored);
+    const move = {
+      node: from,
+      egressIP: name,
+      linked: factsBehind(stored),
+      isFollowed: !!followed,
+    };
     // The built-in controller may see a change of a node before the watcher does.
     const trigger =
-      this.#triggers.ofMove(from, name, leftMs, linked) ??
-      this.#triggers.ofMove(from, name, stored.atMs, linked) ??
+      this.#triggers.ofMove(move, leftMs) ??
+      this.#triggers.ofMove(move, stored.atMs) ??
       ({ cause: 'Other', object: `egressip/${name}`, atMs: leftMs, reason } as const);
     const departure = { trigger, from, leftMs, wasRefused: false, isRequested: false };
     tracked.decided = { node: '', sinceMs: stored.atMs };

@@ -28,6 +28,11 @@ interface Tracked extends Pick<HitSession, 'node' | 'neighbor' | 'vrf'> {
   readonly reports: Set<string>;
   isEstablished: boolean;
   loss?: Loss | undefined;
+  /** Its presumed loss, if the return of its node has ended it and no report has followed. */
+  presumed?: HitSession | undefined;
+  /** Its first reports, as long as none of them says that it is established. */
+  firstReports?: { readonly trigger: Trigger; count: number } | undefined;
+  wasEverEstablished?: true;
   /** Since then it has no report. */
   goneMs?: number | undefined;
 }
@@ -35,13 +40,19 @@ interface Tracked extends Pick<HitSession, 'node' | 'neighbor' | 'vrf'> {
 /** A session that has no report for longer was removed, and is a new one if it returns. */
 const MAX_UNREPORTED_MS: number = 600_000;
 
+/**
+ * FRR retries a lost session, and its changing reports push the last good one out of the stream,
+ * which keeps 64. So a session with this many reports, and none of them good, counts as lost.
+ */
+const MIN_FAILED_REPORTS: number = 60;
+
 export class SessionHits {
   readonly #triggers: Triggers;
   /** By node, then by VRF and neighbor. */
   readonly #tracked = new Map<string, Map<string, Tracked>>();
   readonly #byReport = new Map<string, Tracked>();
   readonly #isReady = new Map<string, boolean>();
-  readonly #ended: HitSession[] = [];
+  readonly #ended = new Set<HitSession>();
 
   constructor(triggers: Triggers) {
     this.#triggers = triggers;
@@ -83,7 +94,10 @@ export class SessionHits {
     tracked.goneMs = undefined;
     if (bgpStatus === '') return;
     const isDown = isSessionDown(session);
-    if (isDown && tracked.isEstablished) tracked.loss ??= this.#lossOf(tracked, atMs, false);
+    if (isDown && tracked.isEstablished) tracked.loss ??= this.#reportedLoss(tracked, atMs, false);
+    if (isDown && !tracked.wasEverEstablished) countFailedReport(tracked, atMs);
+    if (!isDown) tracked.wasEverEstablished = true;
+    tracked.presumed = undefined;
     tracked.loss &&= { ...tracked.loss, isCertain: true, isPresumed: false };
     tracked.isEstablished = !isDown;
     if (!isDown) this.#end(tracked, 'Restored', atMs);
@@ -93,7 +107,7 @@ export class SessionHits {
     const tracked = this.#byReport.get(report);
     this.#byReport.delete(report);
     if (!tracked?.reports.delete(report) || tracked.reports.size > 0) return;
-    if (tracked.isEstablished) tracked.loss ??= this.#lossOf(tracked, atMs, true);
+    if (tracked.isEstablished) tracked.loss ??= this.#reportedLoss(tracked, atMs, true);
     tracked.isEstablished = false;
     tracked.goneMs = atMs;
   }
@@ -122,6 +136,15 @@ export class SessionHits {
     tracked.loss ??= { trigger, leftMs: trigger.atMs, isCertain: true, isPresumed: true };
   }
 
+  /** A node is Ready before its FRR runs again, so a report may continue a presumed loss. */
+  #reportedLoss(tracked: Tracked, atMs: number, isReportGone: boolean): Loss {
+    const { presumed } = tracked;
+    const loss = this.#lossOf(tracked, atMs, isReportGone);
+    if (presumed?.trigger !== loss.trigger) return loss;
+    this.#ended.delete(presumed);
+    return { ...loss, leftMs: presumed.leftMs, isCertain: true };
+  }
+
   #lossOf({ node, neighbor }: Tracked, atMs: number, isReportGone: boolean): Loss {
     const unexplained: Trigger = isReportGone
       ? { cause: 'Other', object: `node/${node}`, atMs }
@@ -131,9 +154,20 @@ export class SessionHits {
   }
 
   #end(tracked: Tracked, state: HitSession['state'], endMs: number | undefined): void {
-    this.#ended.push(...hitsOf(tracked, state, endMs));
+    for (const hit of hitsOf(tracked, state, endMs)) {
+      this.#ended.add(hit);
+      tracked.presumed = hit.isPresumed && state === 'Restored' ? hit : undefined;
+    }
     tracked.loss = undefined;
   }
+}
+
+function countFailedReport(tracked: Tracked, atMs: number): void {
+  const object = `neighbor/${tracked.neighbor}`;
+  tracked.firstReports ??= { trigger: { cause: 'Neighbor', object, atMs, isLate: true }, count: 0 };
+  const { trigger } = tracked.firstReports;
+  if (++tracked.firstReports.count < MIN_FAILED_REPORTS) return;
+  tracked.loss ??= { trigger, leftMs: trigger.atMs, isCertain: true, isPresumed: false };
 }
 
 function hitsOf(

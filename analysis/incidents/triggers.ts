@@ -1,9 +1,10 @@
 /** The changes in the cluster that may begin an incident, and which of them explains a loss. */
+import type { Labels } from '../../core/annotations.ts';
 import type { BgpConfig } from '../../core/events/bgp.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
 import { same } from '../../core/json.ts';
-import { failuresIn, type NodeCondition } from '../../core/node-conditions.ts';
+import { type FailureReport, failuresIn, type NodeCondition } from '../../core/node-conditions.ts';
 import { editOf, MAX_REPORT_DELAY_MS } from '../../core/rollout.ts';
 import { objectName } from '../coverage.ts';
 
@@ -24,9 +25,19 @@ export interface Trigger {
   readonly atMs: number;
   /** Of a failure, what was reported first. */
   readonly condition?: NodeCondition;
+  /** Of a failure or a deletion, what had been done to the node before. */
+  readonly maintenance?: Maintenance | undefined;
+  /** Of a confirmed failure, the failed probes that led up to it. */
+  readonly suspicion?: Trigger | undefined;
+  /** Of the cause `NodeRelabelled`, the labels before and after it. */
+  readonly labels?: readonly [Labels, Labels];
   /** Of the cause `Other`, the reason in the decision. */
   readonly reason?: string;
+  /** The log no longer has its first report. */
+  readonly isLate?: true;
 }
+
+type Maintenance = 'drained' | 'cordoned';
 
 interface Period extends Trigger {
   readonly sequence: number;
@@ -42,8 +53,21 @@ const MAX_REACTION_MS: number = 60_000;
 /** A node stops being probed just before it is reported as not ready. */
 const MAX_GAP_MS: number = 1_000;
 
+/** The built-in controller's write may arrive this long after a silent agent has returned. */
+const MAX_WRITE_DELAY_MS: number = 2_000;
+
 /** The key of the periods of the BGP config, whichever API it has. */
 const CONFIG: string = 'config';
+
+interface Move {
+  /** The node that the address has left. */
+  readonly node: string;
+  readonly egressIP: string;
+  /** The sequences of the facts that the decision names. */
+  readonly linked: readonly number[];
+  /** The built-in controller has made it. */
+  readonly isFollowed: boolean;
+}
 
 interface NodePast {
   observed?: Node;
@@ -62,13 +86,8 @@ export class Triggers {
     for (const stored of events) this.#add(stored);
   }
 
-  /** What took an address from its node; `linked` are the facts that the decision names. */
-  ofMove(
-    node: string,
-    egressIP: string,
-    atMs: number,
-    linked: readonly number[],
-  ): Trigger | undefined {
+  /** What took an address from its node at that time. */
+  ofMove({ node, egressIP, linked, isFollowed }: Move, atMs: number): Trigger | undefined {
     const ofNode = this.#until(`node/${node}`, atMs);
     const edits = this.#until(`egressip/${egressIP}`, atMs);
     const isLinked = ({ sequence }: Period): boolean => linked.includes(sequence);
@@ -82,6 +101,7 @@ export class Triggers {
       lasting.findLast(is('NodeDeleted')) ??
       lasting.findLast(is('NodeDrained')) ??
       edits.findLast(isLinked) ??
+      (isFollowed ? this.#suspicionAt(node, atMs) : undefined) ??
       recent.findLast(is('NodeFailed', 'NodeDeleted', 'NodeDrained')) ??
       recent.findLast(isLinked) ??
       recent.at(-1)
@@ -109,6 +129,17 @@ export class Triggers {
     return failure?.untilMs === Infinity && failure.isChange ? failure : undefined;
   }
 
+  /**
+   * The built-in controller gives a silent agent up sooner than Sluice does. So its failed probes
+   * explain a move, unless the node has changed since they began.
+   */
+  #suspicionAt(node: string, atMs: number): Period | undefined {
+    const suspicion = this.#until(`probe/${node}`, atMs).at(-1);
+    if (suspicion === undefined || atMs > suspicion.untilMs + MAX_WRITE_DELAY_MS) return undefined;
+    const lastChange = this.#until(`node/${node}`, atMs).at(-1);
+    return (lastChange?.atMs ?? 0) > suspicion.atMs ? undefined : suspicion;
+  }
+
   /** Each new node begins as not ready. Once that is over, it explains nothing. */
   #until(object: string, atMs: number): readonly Period[] {
     const begun = this.#periods.get(object)?.filter((period) => period.atMs <= atMs) ?? [];
@@ -117,21 +148,43 @@ export class Triggers {
 
   #add(stored: StoredEvent): void {
     const { event } = stored;
+    // A failure is judged by the node as it was before: a crashed one may be cordoned at once.
+    for (const report of failuresIn(event)) this.#observeFailure(stored, report);
     if (event.kind === 'NodeObserved') this.#observeNode(stored, event.node);
     if (event.kind === 'NodeDeleted') {
-      this.#set(stored, `node/${event.name}`, 'NodeDeleted', true);
+      const maintenance = maintenanceOf(this.#pastOf(event.name).observed);
+      this.#set(stored, `node/${event.name}`, 'NodeDeleted', true, { maintenance });
       this.#set(stored, `node/${event.name}`, 'NodeDrained', false);
     }
     if (event.kind === 'EgressIPObserved' && event.specChanges?.length)
       this.#note(stored, objectName(event), 'Edit');
     if (event.kind === 'BgpConfigObserved') this.#observeConfig(stored, event.config);
-    for (const { node, condition, isSo } of failuresIn(event)) {
-      const { failures } = this.#pastOf(node);
-      const isChange = failures.get(condition) === false;
-      failures.set(condition, isSo);
-      const hasFailed = failures.values().some(Boolean);
-      this.#set(stored, `node/${node}`, 'NodeFailed', hasFailed, { condition, isChange });
+  }
+
+  #observeFailure(stored: StoredEvent, { node, condition, isSo }: FailureReport): void {
+    const { event, atMs } = stored;
+    const { failures, observed } = this.#pastOf(node);
+    const object = `node/${node}`;
+    const maintenance = maintenanceOf(observed);
+    if (condition === 'unreachable') {
+      const isSuspect = event.kind === 'ReachabilityObserved' && !isSo && event.suspect === true;
+      this.#set(stored, `probe/${node}`, 'NodeFailed', isSuspect, {
+        object,
+        condition,
+        maintenance,
+      });
     }
+    const last = this.#periods.get(`probe/${node}`)?.at(-1);
+    const suspicion = last && atMs <= last.untilMs + MAX_GAP_MS ? last : undefined;
+    const isChange = failures.get(condition) === false;
+    failures.set(condition, isSo);
+    const hasFailed = failures.values().some(Boolean);
+    this.#set(stored, object, 'NodeFailed', hasFailed, {
+      condition,
+      isChange,
+      maintenance,
+      suspicion,
+    });
   }
 
   #pastOf(node: string): NodePast {
@@ -146,7 +199,7 @@ export class Triggers {
     this.#set(stored, object, 'NodeDeleted', false);
     this.#set(stored, object, 'NodeDrained', Boolean(node.drainReason));
     if (past.observed !== undefined && !same(past.observed.labels, node.labels))
-      this.#note(stored, object, 'NodeRelabelled');
+      this.#note(stored, object, 'NodeRelabelled', { labels: [past.observed.labels, node.labels] });
     past.observed = node;
   }
 
@@ -200,6 +253,11 @@ export class Triggers {
     });
     this.#periods.set(key, periods);
   }
+}
+
+function maintenanceOf(node: Node | undefined): Maintenance | undefined {
+  if (node?.drainReason && node.drainReason !== 'cordon') return 'drained';
+  return node?.cordoned || node?.drainReason ? 'cordoned' : undefined;
 }
 
 const is =

@@ -4,7 +4,12 @@ import { compareNames } from '../../analysis/status.ts';
 import { list, moment } from '../../core/sentences.ts';
 import { exit } from '../shared/failure.ts';
 import { type FoundIncidents, readIncidents, USUAL_PERIOD_MS } from '../shared/incidents/read.ts';
-import { type IncidentRecord, incidentRecords } from '../shared/incidents/text.ts';
+import {
+  endText,
+  type IncidentRecord,
+  incidentRecords,
+  unwatchedText,
+} from '../shared/incidents/text.ts';
 import { readAboutNodes } from '../shared/read-snapshot.ts';
 import type { Readable } from '../shared/read.ts';
 import { table } from '../shared/table.ts';
@@ -39,7 +44,8 @@ export async function incidentHistory(
     unknown.push(`${before(found.readSinceMs)} has too many events, and is partly left out.`);
   else if (beginMs > sinceMs) unknown.push(`${before(beginMs)} is unknown: the log begins then.`);
   const knownSinceMs = Math.min(nowMs, Math.max(sinceMs, beginMs, found.readSinceMs));
-  const none = `The log has no incident since ${moment(knownSinceMs, nowMs)}.`;
+  const times = found.unwatched.length === 0 ? '' : ' in the other times';
+  const none = `The log has no incident${times} since ${moment(knownSinceMs, nowMs)}.`;
   return printIncidents(found, { unknown, none }, ask, terminal);
 }
 
@@ -53,19 +59,21 @@ interface Remarks {
 
 export function printIncidents(
   found: FoundIncidents,
-  { unknown, none }: Remarks,
+  { unknown: uncovered, none }: Remarks,
   { output }: IncidentsAsk,
   terminal: Terminal,
 ): number {
+  const nowMs = terminal.nowMs();
   const incidents = incidentRecords(found);
+  const unwatched = found.unwatched.map((span) => `What happened ${unwatchedText(span, nowMs)}.`);
+  const unknown = [...uncovered, ...unwatched];
   if (output === 'json') {
     writeJson(terminal, { incidents, unknown }, 2);
     return exit.fine;
   }
-  const nowMs = terminal.nowMs();
   const rows = incidents.flatMap((incident) => [
     [moment(Date.parse(incident.start), nowMs), incident.summary],
-    ...namesHitIn(incident).map((text) => ['', text]),
+    ...[...namesHitIn(incident), `${endText(incident, nowMs)}.`].map((text) => ['', text]),
   ]);
   const width = terminal.columns;
   const sentences = [...unknown, ...(rows.length === 0 ? [none] : [])].map((text) => [text]);
@@ -73,7 +81,8 @@ export function printIncidents(
   return exit.fine;
 }
 
-function namesHitIn({ addresses, sessions, cause }: IncidentRecord): readonly string[] {
+function namesHitIn(incident: IncidentRecord): readonly string[] {
+  const { addresses, sessions, cause, namespaces = [] } = incident;
   const line = (title: string, all: readonly string[]): readonly string[] => {
     const names = [...new Set(all)].sort(compareNames);
     return names.length === 0 ? [] : [`${title}: ${list(names, MAX_NAMED)}`];
@@ -81,5 +90,9 @@ function namesHitIn({ addresses, sessions, cause }: IncidentRecord): readonly st
   const egressIPs = addresses.map(({ egressIP }) => egressIP);
   const routers = sessions.map(({ node }) => node);
   const hasRouters = !cause.startsWith('Node') && new Set(routers).size > 1;
-  return [...line('EgressIPs', egressIPs), ...line('Routers', hasRouters ? routers : [])];
+  return [
+    ...line('EgressIPs', egressIPs),
+    ...line('Namespaces', namespaces),
+    ...line('Routers', hasRouters ? routers : []),
+  ];
 }

@@ -1,10 +1,16 @@
-/** The incidents of the past hour, for `sluice status`. They never change its verdict. */
-import { bearsOnIncidents } from '../../analysis/incidents.ts';
+/** Recent and lasting incidents, for `sluice status`. They never change its verdict. */
+import { withinLinkTime } from '../../adapters/nats/link-timer.ts';
+import { bearsOnIncidents, reaches } from '../../analysis/incidents.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
-import { count, moment } from '../../core/sentences.ts';
+import { brief, count, moment } from '../../core/sentences.ts';
 import { type FoundIncidents, readIncidents } from '../shared/incidents/read.ts';
-import { type IncidentRecord, incidentRecords, startText } from '../shared/incidents/text.ts';
+import {
+  type IncidentRecord,
+  incidentLine,
+  incidentRecords,
+  unwatchedText,
+} from '../shared/incidents/text.ts';
 import { firstOf, interrupted, type Readable } from '../shared/read.ts';
 
 const PERIOD_MS: number = 3_600_000;
@@ -49,10 +55,12 @@ export class RecentReader {
     if (!this.#snapshot.knows('history')) return undefined;
     const sinceMs = Math.max(0, nowMs - PERIOD_MS);
     try {
-      this.#found ??= this.#find(log, sinceMs, signal);
+      this.#found ??= withinLinkTime(log, MAX_READ_MS, signal, (within) =>
+        this.#find(log, sinceMs, within),
+      );
       const found = await this.#found;
       const incidents = found.incidents
-        .filter(({ lastMs }) => lastMs >= sinceMs)
+        .filter((incident) => reaches(incident, sinceMs))
         .sort((a, b) => b.lastMs - a.lastMs);
       const records = incidentRecords({ ...found, incidents });
       return { incidents: records, unknown: unknownText(found, sinceMs, nowMs) };
@@ -63,8 +71,7 @@ export class RecentReader {
     }
   }
 
-  async #find(log: Readable, sinceMs: number, signal: AbortSignal): Promise<Found> {
-    const within = AbortSignal.any([signal, AbortSignal.timeout(MAX_READ_MS)]);
+  async #find(log: Readable, sinceMs: number, within: AbortSignal): Promise<Found> {
     const [found, oldest] = await Promise.all([
       readIncidents(log, this.#snapshot, { sinceMs, ...this.#filter }, within),
       firstOf(log, 'watcher', within),
@@ -86,7 +93,13 @@ function hasOlderObjects(snapshot: Snapshot, atMs: number): boolean {
   });
 }
 
-function unknownText({ readSinceMs, logSinceMs }: Found, sinceMs: number, nowMs: number): string {
+function unknownText(found: Found, sinceMs: number, nowMs: number): string {
+  const gaps = found.unwatched.filter(({ untilMs }) => untilMs >= sinceMs);
+  const texts = gaps.map((gap) => `what happened ${unwatchedText(gap, nowMs)}`).toReversed();
+  return brief([...texts, unreadText(found, sinceMs, nowMs)].filter(Boolean), 2);
+}
+
+function unreadText({ readSinceMs, logSinceMs }: Found, sinceMs: number, nowMs: number): string {
   if (readSinceMs >= sinceMs && readSinceMs > logSinceMs)
     return `not all events before ${moment(readSinceMs, nowMs)} were read. See: sluice history`;
   if (logSinceMs <= sinceMs) return '';
@@ -96,10 +109,10 @@ function unknownText({ readSinceMs, logSinceMs }: Found, sinceMs: number, nowMs:
 /** One text for each of the newest incidents, and one for the rest. */
 export function recentTexts({ incidents, unknown }: Recent, nowMs: number): readonly string[] {
   const shown = incidents.slice(0, MAX_SHOWN).sort((a, b) => (a.start < b.start ? 1 : -1));
-  const texts = shown.map((one) => `${startText(one, nowMs)} ${one.summary}${hintOf(one)}`);
+  const texts = shown.map((one) => incidentLine(one, nowMs) + hintOf(one));
   const more = incidents.length - shown.length;
   const others = `${unknown === '' ? '' : 'at least '}${count(more, 'other incident')}`;
-  if (more > 0) return [...texts, `and ${others} in the past hour. See: sluice history`];
+  if (more > 0) return [...texts, `and ${others}. See: sluice history`];
   // An incident that says "at least" has said it.
   return unknown === '' || shown.some(({ atLeast }) => atLeast) ? texts : [...texts, unknown];
 }

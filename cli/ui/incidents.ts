@@ -1,14 +1,20 @@
 /** The incidents of the map. The page asks at each change, so work and answer have limits. */
 import type { Read } from '../../adapters/nats/history-reader.ts';
-import { bearsOnIncidents, type Incident, incidentsOf } from '../../analysis/incidents.ts';
+import {
+  bearsOnIncidents,
+  type Incident,
+  incidentsOf,
+  keptWith,
+  unwatchedIn,
+} from '../../analysis/incidents.ts';
 import { type IncidentRecord, incidentRecords } from '../shared/incidents/text.ts';
-import { lastOfEach } from '../shared/log-copy.ts';
 import type { Live } from './live.ts';
 import type { MapIncident, TimelineIncidents } from './wire.ts';
 
-/** Of the events before so many, only the last one of each subject is read. */
+/** Of the events before so many, only the last ones and those of lasting losses are read. */
 const MAX_EVENTS: number = 20_000;
 const MAX_INCIDENTS: number = 50;
+const MAX_UNWATCHED: number = 5;
 /** Each list of an incident has at most so many entries. */
 const MAX_ENTRIES: number = 100;
 
@@ -40,15 +46,22 @@ function incidentsIn(
 ): TimelineIncidents {
   const earlier = events.slice(0, -MAX_EVENTS);
   const sinceMs = Math.max(completeSinceMs, (earlier.at(-1)?.atMs ?? -1) + 1);
-  const read = [...lastOfEach(earlier), ...events.slice(-MAX_EVENTS)];
+  const read = [...stillNeeded(earlier), ...events.slice(-MAX_EVENTS)];
   const all = incidentsOf(read, { node, sinceMs, statusesSinceMs: sinceMs });
+  const unwatched = unwatchedIn(read).filter(({ untilMs }) => untilMs >= sinceMs);
   const kept = new Set(all.toSorted(byUrgency).slice(0, MAX_INCIDENTS));
   const found = { incidents: all.filter((one) => kept.has(one)), readSinceMs: sinceMs };
   return {
     incidents: incidentRecords(found).map(limited).toReversed(),
     moreIncidents: all.length - kept.size,
     incidentsSinceMs: sinceMs,
+    ...(unwatched.length > 0 && { unwatched: unwatched.slice(-MAX_UNWATCHED) }),
   };
+}
+
+function stillNeeded(earlier: readonly Read[]): readonly Read[] {
+  const bySubject = Map.groupBy(earlier, ({ subject }) => subject);
+  return [...bySubject.values()].flatMap((own) => own.reduce<readonly Read[]>(keptWith, []));
 }
 
 const byUrgency = (a: Incident, b: Incident): number =>

@@ -91,8 +91,10 @@ export interface TimelineIncidents {
   /** As they stood at `toMs`, the newest first. The limit leaves out ended ones first. */
   readonly incidents: readonly MapIncident[];
   readonly moreIncidents: number;
-  /** Incidents without a change since then are missing. Absent = all until `toMs` are unknown. */
+  /** Incidents that were over by then are missing. Absent = all until `toMs` are unknown. */
   readonly incidentsSinceMs?: number;
+  /** The last times since then in which no watcher was recording. Absent = there are none. */
+  readonly unwatched?: readonly { readonly fromMs: number; readonly untilMs: number }[];
 }
 
 export interface TimelineAnswer extends TimelineIncidents {

@@ -1,7 +1,7 @@
 /** What a node has lost in the last day, for `sluice why node/NAME`. */
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import { readIncidents, USUAL_PERIOD_MS } from '../shared/incidents/read.ts';
-import { type IncidentRecord, incidentRecords, startText } from '../shared/incidents/text.ts';
+import { type IncidentRecord, incidentLine, incidentRecords } from '../shared/incidents/text.ts';
 import type { Readable } from '../shared/read.ts';
 import { table } from '../shared/table.ts';
 import type { Terminal } from '../shared/terminal.ts';
@@ -29,13 +29,11 @@ export function nodeIncidentsText(
 ): string {
   const shown = all ? incidents : incidents.slice(0, MAX_INCIDENTS);
   const parts = shown.map((incident) => {
-    const head = `${startText(incident, nowMs())} ${incident.summary}.`;
+    const head = `${incidentLine(incident, nowMs())}.`;
     return table(undefined, [[head]], { width }) + addressTable(incident, all);
   });
   const more = incidents.length - shown.length;
-  return [...parts, ...(more > 0 ? [`--all shows ${more} more of the last day.\n`] : [])].join(
-    '\n',
-  );
+  return [...parts, ...(more > 0 ? [`--all shows ${more} more.\n`] : [])].join('\n');
 }
 
 const whereabouts = { NoNode: 'no node', Waiting: 'waits', Removed: 'removed from the spec' };

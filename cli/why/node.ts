@@ -19,6 +19,7 @@ import { table } from '../shared/table.ts';
 import { type Terminal, writeJson, writeText } from '../shared/terminal.ts';
 import { age } from '../shared/time.ts';
 import { closingOf, closingText } from './closing.ts';
+import { whyFormerNode } from './former-node.ts';
 import { type NodeHistory, nodeHistoryOf } from './node-history.ts';
 import { incidentsOfNode, nodeIncidentsText } from './node-incidents.ts';
 import type { WhyAsk } from './question.ts';
@@ -51,9 +52,13 @@ export async function whyNode(
 ): Promise<number> {
   const { signal, nowMs } = terminal;
   const snapshot = await readAboutNodes(log, settings, signal);
-  const report = requireNode(nodeReports(snapshot), name);
+  const reports = nodeReports(snapshot);
+  const known = snapshot.latest('watcher', 'node', name);
+  if (known !== undefined && !known.isUndated && !reports.some(({ node }) => node === name))
+    return whyFormerNode(log, snapshot, known, { output, all }, terminal);
+  const report = requireNode(reports, name);
   const histories = await nodeHistoryOf(log, snapshot, [name], signal);
-  const fact = snapshot.latest('watcher', 'node', name)?.event;
+  const fact = known?.event;
   const uid = fact?.kind === 'NodeObserved' ? fact.node.uid : '';
   const { addresses: changes } = planOf(snapshot, [{ kind: 'NodeDeleted', name, uid }], nowMs());
   const answer: Answer = {

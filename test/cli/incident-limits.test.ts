@@ -1,6 +1,6 @@
 /** The incidents of a long night, and of more moves than `status` reads. */
 import assert from 'node:assert/strict';
-import { Site } from './incident-site.ts';
+import { Site } from './incident-world.ts';
 
 const MINUTE = 60_000;
 
@@ -18,10 +18,11 @@ describe('incidents with many events', () => {
         site.setReady('worker-4', isReady);
         await world.advance(isReady ? 9 * MINUTE : MINUTE);
       }
-    const [unknown, incident, hit, end] = (await site.history()).split('\n');
+    const [unknown, incident, hit, end, rest] = (await site.history()).split('\n');
     assert.match(unknown ?? '', /the log begins then/);
     assert.match(incident ?? '', /worker-4 failed 40 times: 25 addresses had no node for 60s /);
-    assert.deepEqual([hit?.trim().split(':')[0], end], ['EgressIPs', '']);
+    assert.deepEqual([hit?.trim().split(':')[0], rest], ['EgressIPs', '']);
+    assert.match(end ?? '', /It ended at \S+ \(9m ago\)/);
     assert.equal((await site.recent()).length, 1);
   });
 

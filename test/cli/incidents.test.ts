@@ -9,7 +9,7 @@ import { targetOf } from '../../cli/history/target.ts';
 import { EGRESSIPS, NODES } from '../../core/kinds.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { select } from '../worlds/assist.ts';
-import { names, Site, type WayName, ways } from './incident-site.ts';
+import { names, Site, type WayName, ways } from './incident-world.ts';
 import { logOf, screenAt } from './stage.ts';
 
 const MINUTE = 60_000;
@@ -99,7 +99,10 @@ describe('incidents', () => {
           await begin(way, 'worker-1');
           change();
           await site.until(() => site.on('worker-1') === 25);
-          assert.match(await onlySummary(), new RegExp(`^worker-4 ${words}: 25 addresses moved`));
+          assert.match(
+            await onlySummary(),
+            new RegExp(`^worker-4 ${words}( \\(.*\\))?: 25 addresses moved`),
+          );
         });
     });
 
@@ -173,7 +176,7 @@ describe('incidents', () => {
     assert.equal(await onlySummary(), 'the EgressIP web-1 was edited: 1 address has no node');
     world.patch(`${EGRESSIPS}/web-1`, { spec: { egressNodeSelector: null } });
     await world.advance(MINUTE);
-    assert.match(await onlySummary(), /edited: 1 address had no node for 4m after that report$/);
+    assert.match(await onlySummary(), /edited: 1 address had no node for 4m after the edit$/);
     assert.equal((await site.recent({ names: ['web-1'] })).length, 1);
     assert.deepEqual(await site.recent({ names: ['web-2'] }), []);
     assert.deepEqual(await site.recent({ node: 'worker-1' }), []);

@@ -7,7 +7,7 @@ import { fitted } from '../../cli/shared/wrap.ts';
 import { parseFilter } from '../../cli/tail/filter.ts';
 import { tail } from '../../cli/tail/tail.ts';
 import { why } from '../../cli/why/why.ts';
-import { Site } from './incident-site.ts';
+import { Site } from './incident-world.ts';
 import { screenAt } from './stage.ts';
 
 const SPARE = 'ip-10-0-123-145.eu-central-1.compute.internal';

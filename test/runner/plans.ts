@@ -60,7 +60,7 @@ const waiting: readonly string[] = [
   'real/bgp/last-path.test.ts',
   'real/rollouts/**',
   'servers/cli/{slow-link,tail-follow}.test.ts',
-  'servers/cluster/api-rollout.test.ts',
+  'servers/cluster/{api-rollout,power-cut}.test.ts',
   'servers/clouds/{clouds,moves}.test.ts',
 ];
 
@@ -97,7 +97,7 @@ const longSearches: readonly string[] = [
 const features: readonly string[] = [
   'servers/cluster/{beside-assist,beside-pools,bgp-ready,cloud,direct,drain,first-write}.test.ts',
   'servers/{examples,guides,two-apis}.test.ts',
-  'servers/cluster/{plan-appliers,policies,takeover,crds-*}.test.ts',
+  'servers/cluster/{plan-appliers,policies,power-cut,takeover,crds-*}.test.ts',
   'servers/cluster/{api-rollout,claims,claims-restore,nats,probes,replicas,shadow}.test.ts',
   'servers/advice/**',
   'servers/clouds/moves.test.ts',

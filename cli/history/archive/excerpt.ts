@@ -1,7 +1,7 @@
 /** Keeps of the events of archives only those that one question needs. */
 import type { Read } from '../../../adapters/nats/history-reader.ts';
 import { contains, type Observation, objectName } from '../../../analysis/coverage.ts';
-import { mayBearOnIncidents } from '../../../analysis/incidents.ts';
+import { keptWith, mayBearOnIncidents, tellsNamespaces } from '../../../analysis/incidents.ts';
 import { isEgressIP, neededFacts } from '../../../analysis/why.ts';
 import type { Cause, ServiceName, StoredEvent } from '../../../core/events/event.ts';
 import { exit, Failure } from '../../shared/failure.ts';
@@ -50,6 +50,8 @@ export class Excerpt {
   readonly #events = new Map<string, Kept & { readonly read: Read }>();
   /** By name, the UID of each EgressIP that has had the address and still exists. */
   readonly #owners = new Map<string, { readonly uid: string; readonly run: Run }>();
+  /** By subject, the events from before the period that its incidents need. */
+  readonly #earlier = new Map<string, readonly Read[]>();
   /** The subjects whose last event had the address. */
   readonly #related = new Set<string>();
   #last: { readonly line: SortedLine; readonly sources: Sources } | undefined;
@@ -116,6 +118,17 @@ export class Excerpt {
       const read = found.get(keyAt(cause, atMs));
       return read !== undefined && read.atMs <= atMs + SKEW_MS ? read : undefined;
     };
+  }
+
+  /** Those that were current at that time, and all later ones. Undefined = they are too many. */
+  async namespaceFactsSince(sinceMs: number): Promise<readonly Read[] | undefined> {
+    const facts = new Map<string, Read>();
+    await this.#files.forEach((line) => {
+      if (facts.size > MOST_EVENTS || !tellsNamespaces(line.object)) return;
+      const read = checkedEvent(line, line.text());
+      if (read !== undefined) facts.set(line.atMs < sinceMs ? line.object : slotOf(read), read);
+    });
+    return facts.size > MOST_EVENTS ? undefined : [...facts.values()];
   }
 
   /** The successor of a lost log has some of the same nodes, and another cluster has none. */
@@ -224,23 +237,37 @@ export class Excerpt {
   }
 
   #keep(read: Read, sources: Sources, length: number): void {
-    const key = this.#slotOf(read);
+    const key = this.#makeRoomFor(read);
     const bytes = 2 * length;
+    if (read.event.kind === 'NamespaceLabelsDeleted' && !this.isAboutTarget(read))
+      return this.#drop(key);
     this.#count(-(this.#events.get(key)?.bytes ?? 0));
-    if (read.event.kind === 'NamespaceLabelsDeleted' && !this.isAboutTarget(read)) {
-      this.#events.delete(key);
-      return;
-    }
     this.#events.set(key, { read, sources, bytes });
     this.#count(bytes);
   }
 
-  /** For `--at`, and before `--since`, the last event of each object is enough. */
-  #slotOf(read: Read): string {
+  #drop(key: string): void {
+    this.#count(-(this.#events.get(key)?.bytes ?? 0));
+    this.#events.delete(key);
+  }
+
+  /**
+   * Returns its key. For `--at`, and before `--since`, the last event of each object is enough,
+   * except for the incidents that go on.
+   */
+  #makeRoomFor(read: Read): string {
     const { atMs, sinceMs = -Infinity, target } = this.#ask;
     // An incident may have begun before the period.
     const leadMs = target === WHOLE_CLUSTER ? INCIDENT_LEAD_MS : 0;
     const isListed = atMs === undefined && read.atMs >= sinceMs - leadMs;
-    return isListed ? `${keyOf(read)} ${read.atMs}` : read.subject;
+    if (isListed) return slotOf(read);
+    if (target !== WHOLE_CLUSTER) return read.subject;
+    const before = this.#earlier.get(read.subject) ?? [];
+    const kept = keptWith(before, read);
+    for (const old of before) if (!kept.includes(old)) this.#drop(slotOf(old));
+    this.#earlier.set(read.subject, kept);
+    return slotOf(read);
   }
 }
+
+const slotOf = (read: Read): string => `${keyOf(read)} ${read.atMs}`;

@@ -1,7 +1,7 @@
 /** `sluice history --from`: answers from archives, and from the output of `tail -o json`. */
 import { setFlagsFromString } from 'node:v8';
 import { contains, gapsIn, type Span, within } from '../../../analysis/coverage.ts';
-import { incidentsOf } from '../../../analysis/incidents.ts';
+import { HitNamespaces, incidentsOf, unwatchedIn } from '../../../analysis/incidents.ts';
 import type { StoredEvent } from '../../../core/events/event.ts';
 import { warningLines } from '../../shared/components.ts';
 import { exit, Failure } from '../../shared/failure.ts';
@@ -105,9 +105,20 @@ async function answer(question: Question, terminal: Terminal): Promise<number> {
 
 async function listIncidents(question: Question, terminal: Terminal): Promise<number> {
   const { ask, excerpt } = question;
-  const incidents = incidentsOf(excerpt.events, { sinceMs: ask.sinceMs });
+  const { events } = excerpt;
+  const { sinceMs = 0 } = ask;
+  const incidents = incidentsOf(events, { sinceMs });
+  const unwatched = unwatchedIn(events).filter(({ untilMs }) => untilMs >= sinceMs);
+  const firstHit = incidents.find(({ addresses }) => addresses.length > 0);
+  const labels = firstHit && (await excerpt.namespaceFactsSince(firstHit.startMs));
+  const namespaces = labels && new HitNamespaces([...events, ...labels]);
   const remarks = { unknown: unknownTimes(question), none: 'The files have no incident.' };
-  return printIncidents({ incidents, readSinceMs: 0 }, remarks, ask, terminal);
+  return printIncidents(
+    { incidents, readSinceMs: 0, unwatched, namespaces },
+    remarks,
+    ask,
+    terminal,
+  );
 }
 
 /** Returns a sentence for each time in the asked period that the files do not cover. */

@@ -1,26 +1,32 @@
 /** Reads a limited part of the log, and finds the incidents in it (ADR 82). */
 import type { Read } from '../../../adapters/nats/history-reader.ts';
+import { objectName, type Span } from '../../../analysis/coverage.ts';
 import {
   bearsOnIncidents,
   Departures,
   factsBehind,
+  HitNamespaces,
   type Incident,
   incidentsOf,
+  showsLoss,
+  tellsNamespaces,
+  unwatchedIn,
 } from '../../../analysis/incidents.ts';
 import { type LastEvents, lastEventsOf } from '../../../analysis/problems.ts';
 import type { Snapshot } from '../../../analysis/snapshot.ts';
-import type { ServiceName, StoredEvent } from '../../../core/events/event.ts';
+import type { Event, ServiceName, StoredEvent } from '../../../core/events/event.ts';
 import { type Topic, topicOf } from '../../../core/events/subject.ts';
 import { takesNodeDown } from '../../../core/node-conditions.ts';
 import type { Readable } from '../read.ts';
-import { LimitedReads } from './reads.ts';
+import { lastingDecisions } from './lasting.ts';
+import { LimitedReads, MAX_SUBJECTS } from './reads.ts';
 
 export interface IncidentAsk {
   readonly sinceMs: number;
   /** Only these EgressIPs; empty = all. */
   readonly names?: readonly string[] | undefined;
   readonly node?: string | undefined;
-  /** It also reads the history of that time, which is slower. */
+  /** It also reads the history of that time and the namespaces, which is slower. */
   readonly readsHistory?: boolean;
 }
 
@@ -29,6 +35,9 @@ export interface FoundIncidents {
   readonly incidents: readonly Incident[];
   /** A limit has left out events before this time; 0 = none. */
   readonly readSinceMs: number;
+  /** The times of the period in which no watcher was recording, the oldest first. */
+  readonly unwatched: readonly Span[];
+  readonly namespaces?: HitNamespaces | undefined;
 }
 
 /** `history` and `why` look this far back. */
@@ -37,8 +46,6 @@ export const USUAL_PERIOD_MS: number = 86_400_000;
 const MAX_DECISIONS: number = 1_000;
 /** A move on a cloud or in assist writes the status twice, and its node has facts too. */
 const MAX_FACTS: number = 3 * MAX_DECISIONS;
-/** Of so many sessions, and of so many nodes or probes, the earlier facts are read one by one. */
-const MAX_SUBJECTS: number = 200;
 /** The cause of a decision is looked for this long before it. */
 const MAX_CAUSE_AGE_MS: number = 120_000;
 
@@ -56,13 +63,31 @@ export async function readIncidents(
   const evidence = new Evidence(ofStreams, snapshot, ask);
   const events = [...facts, ...(await evidence.read(decisions))];
   // The history has all that the limits of the streams have left out of its time.
-  const { sinceMs: readSinceMs } = ask.readsHistory ? ofHistory : ofStreams;
+  const leftOutMs = ask.readsHistory ? Math.min(ofStreams.sinceMs, ask.sinceMs) : ofStreams.sinceMs;
+  const readSinceMs = Math.max(ofHistory.sinceMs, leftOutMs);
   const knownMs = ask.readsHistory ? Math.max(ask.sinceMs, readSinceMs) : Infinity;
   const statusesSinceMs = Math.min(evidence.statusesSinceMs, knownMs);
-  return { incidents: incidentsOf(events, { ...ask, statusesSinceMs }), readSinceMs };
+  const incidents = incidentsOf(events, { ...ask, statusesSinceMs });
+  const unwatched = unwatchedIn(events).filter(({ untilMs }) => untilMs >= ask.sinceMs);
+  const found = { incidents, readSinceMs, unwatched };
+  const firstHit = incidents.find(({ addresses }) => addresses.length > 0);
+  if (!ask.readsHistory || firstHit === undefined) return found;
+  const labels = await namespaceFacts(ofStreams, snapshot, firstHit.startMs);
+  return { ...found, namespaces: new HitNamespaces([...events, ...labels]) };
 }
 
-/** The decisions on the EgressIPs that have changed lately, and have ever lost a node. */
+/** The last facts on the namespaces, and their past if one has changed since then. */
+async function namespaceFacts(
+  reads: LimitedReads,
+  snapshot: Snapshot,
+  sinceMs: number,
+): Promise<readonly StoredEvent[]> {
+  const latest = [...snapshot].filter(({ event }) => tellsNamespaces(objectName(event)));
+  const changed = latest.filter(({ atMs }) => atMs >= sinceMs).map(({ event }) => topicOf(event));
+  return [...latest, ...(await reads.aboutAll('watcher', changed))];
+}
+
+/** The decisions on the EgressIPs that have lost a node, and have changed lately or lack one. */
 interface Moves {
   readonly decisions: Read[];
   /** The nodes that their addresses have left. */
@@ -82,6 +107,8 @@ class Evidence {
   readonly #last: LastEvents;
   /** The last fact on each subject. */
   readonly #facts: readonly StoredEvent[];
+  /** The last decisions on the addresses that were lost before the period, and are not back. */
+  readonly #lasting: readonly StoredEvent[];
   /** Earlier statuses were left out; 0 = none. */
   statusesSinceMs = 0;
 
@@ -92,24 +119,36 @@ class Evidence {
     this.#asked = (ask.names ?? []).map((name) => ({ kind: 'egressip', name }));
     this.#last = lastEventsOf(snapshot);
     this.#facts = [...snapshot].filter((one) => one.stream === 'watcher' && bearsOnIncidents(one));
+    this.#lasting = lastingDecisions(snapshot, ask.sinceMs).filter(
+      ({ event }) => this.#asked.length === 0 || ask.names?.includes(topicOf(event).name),
+    );
   }
 
   /** `known` are decisions that were read elsewhere. */
   async read(known: readonly Read[]): Promise<readonly StoredEvent[]> {
-    const [newest, sessions] = await Promise.all([this.#newestDecisions(), this.#sessions()]);
-    const moves = this.#movesIn([...newest, ...known]);
+    const [newest, earlier, sessions, syncs] = await Promise.all([
+      this.#newestDecisions(),
+      this.#pastsOf('assigner', this.#lasting),
+      this.#sessions(),
+      this.#withPasts(this.#factsOf('Synced').filter(endsVacancy), this.#ask.sinceMs),
+    ]);
+    const moves = this.#movesIn([...newest, ...earlier, ...known]);
     const { hosts, lastStatuses } = this.#lastStatuses(moves);
-    const routers = sessions.flatMap(({ event }) =>
-      event.kind === 'SessionObserved' ? event.session.node : [],
-    );
-    const configs = this.#facts.filter(({ event }) => event.kind === 'BgpConfigObserved');
+    const configs = sessions.length > 0 ? this.#factsOf('BgpConfigObserved') : [];
+    // The cause of a session that is still down may be as old as its loss.
+    const down = this.#factsOf('SessionObserved').filter(({ event }) => showsLoss(event));
+    const sinceMs = down.length > 0 ? 0 : this.#ask.sinceMs - MAX_CAUSE_AGE_MS;
     const others = await Promise.all([
       this.#statuses(moves),
-      this.#nodes(moves.nodes.union(hosts).union(new Set(routers)), moves),
-      this.#withPasts(sessions.length > 0 ? configs : [], this.#ask.sinceMs - MAX_CAUSE_AGE_MS),
+      this.#nodes(moves.nodes.union(hosts).union(routersOf(sessions)), moves, routersOf(down)),
+      this.#withPasts(configs, sinceMs),
     ]);
     const way = this.#snapshot.latest('publisher', 'platform', 'cluster') ?? [];
-    return [moves.decisions, lastStatuses, sessions, ...others, way].flat();
+    return [moves.decisions, lastStatuses, sessions, syncs, ...others, way].flat();
+  }
+
+  #factsOf(kind: Event['kind']): readonly StoredEvent[] {
+    return this.#facts.filter(({ event }) => event.kind === kind);
   }
 
   async #newestDecisions(): Promise<readonly Read[]> {
@@ -132,10 +171,11 @@ class Evidence {
       firstCause: Infinity,
     };
     const departures = new Departures();
+    const lasting = new Set(this.#lasting.map(({ event }) => topicOf(event).name));
     const sorted = all.filter(bearsOnIncidents).sort((a, b) => a.atMs - b.atMs);
     for (const [name, own] of Map.groupBy(sorted, ({ event }) => topicOf(event).name)) {
       const latest = [own.at(-1), this.#snapshot.latest('watcher', 'egressip', name)];
-      if (latest.every((one) => (one?.atMs ?? -1) < sinceMs)) continue;
+      if (!lasting.has(name) && latest.every((one) => (one?.atMs ?? -1) < sinceMs)) continue;
       const left = own.flatMap((read) =>
         departures.in(read.event).map(({ from }) => ({ from, read })),
       );
@@ -179,14 +219,19 @@ class Evidence {
     return { hosts, lastStatuses };
   }
 
-  async #nodes(names: ReadonlySet<string>, moves: Moves): Promise<readonly StoredEvent[]> {
+  /** `cutOff` are the routers with a session that is still down. */
+  async #nodes(
+    names: ReadonlySet<string>,
+    moves: Moves,
+    cutOff: ReadonlySet<string>,
+  ): Promise<readonly StoredEvent[]> {
     const { node, sinceMs, readsHistory } = this.#ask;
     const asked = [...names].filter((name) => name === (node ?? name));
     const latest = asked.flatMap((name) => this.#snapshot.factsOf(name));
     const horizonMs = Math.min(sinceMs, moves.firstMs) - MAX_CAUSE_AGE_MS;
     const isMany = latest.filter(({ atMs }) => atMs >= horizonMs).length > MAX_SUBJECTS;
     if (!isMany || readsHistory || moves.firstCause === Infinity)
-      return this.#withPasts(latest, horizonMs);
+      return this.#withPasts(latest, horizonMs, cutOff);
     // When a whole zone fails, the facts that follow the first cause have the others.
     const causes = await this.#reads.after('watcher', moves.firstCause - 1, undefined, MAX_FACTS);
     this.#reads.leaveOutBefore(causes.at(-1)?.atMs ?? 0);
@@ -204,16 +249,32 @@ class Evidence {
     return this.#withPasts(reports, sinceMs);
   }
 
-  /** Adds the earlier facts of the subjects that have changed since then. */
-  async #withPasts(latest: readonly StoredEvent[], sinceMs: number): Promise<StoredEvent[]> {
-    const changed = latest.filter(({ atMs }) => atMs >= sinceMs).sort((a, b) => b.atMs - a.atMs);
-    const topics = changed.map(({ event }) => topicOf(event));
-    if (topics.length > MAX_SUBJECTS && this.#ask.readsHistory) {
-      const kinds = [...new Set(topics.map(({ kind }) => kind))];
-      const pasts = kinds.map((kind) => this.#reads.after('watcher', 0, `${kind}.*`));
-      return [latest, ...(await Promise.all(pasts))].flat();
-    }
-    this.#reads.leaveOutBefore(changed[MAX_SUBJECTS]?.atMs ?? 0);
-    return [...latest, ...(await this.#reads.about('watcher', topics.slice(0, MAX_SUBJECTS)))];
+  /** Adds the past of the subjects that have changed since then, show a loss, or are named. */
+  async #withPasts(
+    latest: readonly StoredEvent[],
+    sinceMs: number,
+    names: ReadonlySet<string> = new Set(),
+  ): Promise<StoredEvent[]> {
+    const needed = latest.filter(
+      ({ event, atMs }) => atMs >= sinceMs || showsLoss(event) || names.has(topicOf(event).name),
+    );
+    return [...latest, ...(await this.#pastsOf('watcher', needed))];
+  }
+
+  /** Beyond the limit, only `history` reads more than the subjects that have changed last. */
+  #pastsOf(stream: ServiceName, latest: readonly StoredEvent[]): Promise<readonly Read[]> {
+    const sorted = latest.toSorted((a, b) => b.atMs - a.atMs);
+    const topics = sorted.map(({ event }) => topicOf(event));
+    if (this.#ask.readsHistory) return this.#reads.aboutAll(stream, topics);
+    this.#reads.leaveOutBefore(sorted[MAX_SUBJECTS]?.atMs ?? 0);
+    return this.#reads.about(stream, topics.slice(0, MAX_SUBJECTS));
   }
 }
+
+const endsVacancy = ({ event }: StoredEvent): boolean =>
+  event.kind === 'Synced' && event.unwatchedSinceMs !== undefined;
+
+const routersOf = (reports: readonly StoredEvent[]): ReadonlySet<string> =>
+  new Set(
+    reports.flatMap(({ event }) => (event.kind === 'SessionObserved' ? event.session.node : [])),
+  );

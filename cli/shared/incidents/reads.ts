@@ -8,6 +8,9 @@ import { MOST_EVENTS } from '../log-copy.ts';
 import { eventsOf } from '../past-events.ts';
 import { type Readable, readToEnd } from '../read.ts';
 
+/** Of so many subjects of a kind, the earlier events are read one by one. */
+export const MAX_SUBJECTS: number = 200;
+
 export class LimitedReads {
   readonly #log: Readable;
   readonly #signal: AbortSignal;
@@ -48,6 +51,13 @@ export class LimitedReads {
   async about(stream: ServiceName, topics: readonly Topic[]): Promise<readonly Read[]> {
     const pasts = topics.map(({ kind, name }) => this.after(stream, 0, `${kind}.${token(name)}`));
     return (await Promise.all(pasts)).flat();
+  }
+
+  /** The same for any number of subjects. Of many, it reads their whole kinds. */
+  async aboutAll(stream: ServiceName, topics: readonly Topic[]): Promise<readonly Read[]> {
+    if (topics.length <= MAX_SUBJECTS) return this.about(stream, topics);
+    const kinds = [...new Set(topics.map(({ kind }) => kind))];
+    return (await Promise.all(kinds.map((kind) => this.after(stream, 0, `${kind}.*`)))).flat();
   }
 
   async firstSince(stream: ServiceName, sinceMs: number): Promise<Read | undefined> {

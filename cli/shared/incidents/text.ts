@@ -1,11 +1,13 @@
 /** An incident as a sentence and as JSON, the same in each command and on the map. */
+import type { Span } from '../../../analysis/coverage.ts';
 import type {
   HitAddress,
   HitSession,
   Incident,
   IncidentCause,
+  Trigger,
 } from '../../../analysis/incidents.ts';
-import { count, list, moment } from '../../../core/sentences.ts';
+import { count, labelChanges, list, moment } from '../../../core/sentences.ts';
 import { age } from '../time.ts';
 import type { FoundIncidents } from './read.ts';
 
@@ -14,10 +16,20 @@ export interface IncidentRecord {
   readonly start: string;
   /** Absent = it goes on. */
   readonly end?: string;
+  /** Of one that goes on, when an address or a session was last lost or back. */
+  readonly lastChange?: string;
   readonly cause: IncidentCause;
   /** `node/worker-4`, `egressip/web` or `neighbor/203.0.113.1`. */
   readonly objects: readonly string[];
+  /** Its nodes were drained or cordoned before they went away, as in an upgrade. */
+  readonly maintenance?: true;
+  /** The keys of the labels that have changed. */
+  readonly labels?: readonly string[];
+  /** Those that its EgressIPs selected at the time. Absent = they were not read, or not known. */
+  readonly namespaces?: readonly string[];
   readonly summary: string;
+  /** Its beginning was not seen, so `start` may be late. */
+  readonly mayBeOlder?: true;
   /** A limit has left out some of its events, so it may have hit more. */
   readonly atLeast?: true;
   readonly addresses: readonly (Timed & Omit<HitAddress, Internal>)[];
@@ -38,15 +50,23 @@ interface Timed {
 export function incidentRecords({
   incidents,
   readSinceMs,
-}: FoundIncidents): readonly IncidentRecord[] {
+  namespaces: known,
+}: Omit<FoundIncidents, 'unwatched'>): readonly IncidentRecord[] {
   return incidents.map((incident) => {
-    const { startMs, lastMs, isOver, cause } = incident;
+    const { startMs, lastMs, isOver, cause, triggers, addresses } = incident;
     const isPartial = startMs <= readSinceMs;
+    const labels = unique(triggers.flatMap(changedKeysOf)).toSorted();
+    const namespaces = addresses.length > 0 ? known?.of(addresses) : undefined;
     return {
       ...timesOf(startMs, isOver ? lastMs : undefined),
+      ...(!isOver && { lastChange: new Date(lastMs).toISOString() }),
       cause,
       objects: objectsOf(incident),
-      summary: summaryOf(incident, isPartial ? 'at least ' : ''),
+      ...(triggers[0].maintenance !== undefined && { maintenance: true }),
+      ...(labels.length > 0 && { labels }),
+      ...(namespaces !== undefined && { namespaces }),
+      summary: summaryOf(incident, isPartial ? 'at least ' : '') + beginningText(incident),
+      ...(incident.earliestMs !== undefined && { mayBeOlder: true }),
       ...(isPartial && { atLeast: true }),
       addresses: incident.addresses.map(addressRecord),
       sessions: incident.sessions.map(sessionRecord),
@@ -71,9 +91,44 @@ const timesOf = (startMs: number, endMs: number | undefined): Timed => ({
 });
 
 /** `14:47:41 (2m ago)`. */
-export function startText({ start }: IncidentRecord, nowMs: number): string {
-  const startMs = Date.parse(start);
-  return `${moment(startMs, nowMs)} (${age(nowMs - startMs)} ago)`;
+function agoText(time: string, nowMs: number): string {
+  const atMs = Date.parse(time);
+  return `${moment(atMs, nowMs)} (${age(nowMs - atMs)} ago)`;
+}
+
+/** Within this time, the start and the summary tell all. */
+const MAX_BRIEF_MS: number = 60_000;
+
+const isBrief = ({ start, end, lastChange = end ?? start }: IncidentRecord): boolean =>
+  Date.parse(lastChange) - Date.parse(start) < MAX_BRIEF_MS;
+
+/** `It ended at 14:49:02 (1m ago)`. */
+export function endText(incident: IncidentRecord, nowMs: number): string {
+  const { end, lastChange } = incident;
+  if (end !== undefined) return `It ended at ${agoText(end, nowMs)}`;
+  if (lastChange === undefined || isBrief(incident)) return 'It goes on';
+  return `It goes on, and last changed at ${agoText(lastChange, nowMs)}`;
+}
+
+/** Its start, its summary and, unless it was brief, its end. */
+export function incidentLine(incident: IncidentRecord, nowMs: number): string {
+  const line = `${agoText(incident.start, nowMs)} ${incident.summary}`;
+  return isBrief(incident) ? line : `${line}. ${endText(incident, nowMs)}`;
+}
+
+/** Follows "what happened". */
+export const unwatchedText = ({ fromMs, untilMs }: Span, nowMs: number): string =>
+  `between ${moment(fromMs, nowMs)} and ${moment(untilMs, nowMs)} is unknown: ` +
+  'no watcher was recording';
+
+function beginningText({ startMs, earliestMs }: Incident): string {
+  if (earliestMs === undefined) return '';
+  const bound = earliestMs === 0 ? '' : ` up to ${upperBound(startMs - earliestMs)}`;
+  return `. It may have begun${bound} earlier`;
+}
+
+function changedKeysOf({ labels: [before, after] = [{}, {}] }: Trigger): readonly string[] {
+  return Object.keys({ ...before, ...after }).filter((key) => before[key] !== after[key]);
 }
 
 const unique = (texts: readonly string[]): readonly string[] => [...new Set(texts)];
@@ -85,11 +140,27 @@ function summaryOf(incident: Incident, atLeast: string): string {
   const effects = [...addressEffects(incident), ...sessionEffects(incident)];
   const text = effects.map((effect) => atLeast + effect).join('; ');
   const cause = causeText(incident, atLeast);
-  if (cause !== '') return `${cause}: ${text}`;
+  if (cause !== '') return `${cause}${circumstancesOf(incident)}: ${text}`;
   const reasons = unique(incident.triggers.flatMap(({ reason }) => reason || []));
   if (reasons[0] === undefined) return text;
   return `${text}. ${reasons.length === 1 ? 'Reason' : 'First reason'}: ${reasons[0]}`;
 }
+
+/** ` while drained`, or ` (lost label tier=web)`. */
+function circumstancesOf({ triggers }: Incident): string {
+  const states = unique(triggers.flatMap(({ maintenance }) => maintenance ?? []));
+  if (states.length > 0) return ` while ${states.toSorted().join(' or ')}`;
+  const changes = unique(triggers.flatMap(({ labels }) => (labels ? labelChanges(...labels) : [])));
+  return changes.length === 0 ? '' : ` (${list(changes, 2, '; ')})`;
+}
+
+/** What the times of an incident count from, if that is not the report of a failure. */
+const origins: Readonly<Partial<Record<IncidentCause, string>>> = {
+  NodeDrained: 'drain',
+  NodeRelabelled: 'change',
+  NodeDeleted: 'deletion',
+  Edit: 'edit',
+};
 
 /** What happened to one node, and to several. */
 const nodeVerbs: Readonly<Partial<Record<IncidentCause, readonly [string, string]>>> = {
@@ -113,7 +184,8 @@ function causeText(incident: Incident, atLeast: string): string {
     if (names.length > 1) return several('EgressIPs', 'were edited');
     return `the EgressIP ${names[0]} was edited${times}`;
   }
-  const verbs = nodeVerbs[cause];
+  const isPlanned = cause === 'NodeFailed' && first.maintenance !== undefined;
+  const verbs = isPlanned ? (['went away', 'went away'] as const) : nodeVerbs[cause];
   if (verbs === undefined) return '';
   if (names.length > 1) return several('nodes', verbs[1]);
   if (cause !== 'NodeFailed' || times !== '') return `${names[0]} ${verbs[0]}${times}`;
@@ -123,8 +195,9 @@ function causeText(incident: Incident, atLeast: string): string {
 
 function addressEffects({ addresses, cause, triggers }: Incident): readonly string[] {
   const originOf = (times: readonly number[]): string => {
-    if (triggers.length === 1) return 'that report';
-    return times.length === 1 ? 'its report' : 'each report';
+    const origin = origins[cause];
+    if (triggers.length === 1) return origin === undefined ? 'that report' : `the ${origin}`;
+    return `${times.length === 1 ? 'its' : 'each'} ${origin ?? 'report'}`;
   };
   // Without a known cause, only a time without a node says something.
   const isTimed = cause !== 'Other';

@@ -51,13 +51,24 @@ export function Events({ model, place, go }: Props) {
   );
 }
 
-function coverageOf({ incidents, moreIncidents, incidentsSinceMs }: TimelineAnswer): string {
+function coverageOf(answer: TimelineAnswer): string {
+  const gaps = (answer.unwatched ?? []).map(
+    ({ fromMs, untilMs }) =>
+      `What happened between ${momentOf(fromMs)} and ${momentOf(untilMs)} is unknown: ` +
+      'no watcher was recording.',
+  );
+  return [...gaps, listedText(answer, gaps.length > 0 ? ' in the other times' : '')].join(' ');
+}
+
+function listedText(answer: TimelineAnswer, when: string): string {
+  const { incidents, moreIncidents, incidentsSinceMs } = answer;
   if (incidentsSinceMs === undefined)
     return 'The map has no complete log of this time, so its incidents are unknown.';
   if (moreIncidents > 0)
     return `The list leaves out ${count(moreIncidents, 'earlier incident')}. See: sluice history`;
   const none = incidents.length === 0 ? 'No incident' : 'No other incident';
-  return `${none} has begun since ${momentOf(incidentsSinceMs)}. Earlier ones are not listed.`;
+  const since = momentOf(incidentsSinceMs);
+  return `${none} has begun${when} since ${since}. Those that ended earlier are not listed.`;
 }
 
 function EventList({ events, go }: { readonly events: readonly TimelineEvent[]; readonly go: Go }) {

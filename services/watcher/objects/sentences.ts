@@ -23,7 +23,7 @@ import { same } from '../../../core/json.ts';
 import { cut } from '../../../core/limits.ts';
 import { type DrainReason, describeDrain } from '../../../core/node-annotations.ts';
 import { compile, isSelectorHidden } from '../../../core/selector.ts';
-import { count, list } from '../../../core/sentences.ts';
+import { count, labelChanges, list } from '../../../core/sentences.ts';
 import { selectorFor, trafficOf } from '../selection/selectors.ts';
 
 /** Characters of an annotation. */
@@ -66,16 +66,6 @@ function drainChange(before: DrainReason, now: DrainReason): string[] {
   if (before === now) return [];
   if (now === 'annotation') return ['was drained'];
   return [now === '' ? 'is no longer drained' : `is drained: ${describeDrain(now)}`];
-}
-
-function labelChanges(before: Labels, now: Labels): string[] {
-  const lost = Object.keys(before).filter((key) => now[key] !== before[key]);
-  const got = Object.keys(now).filter((key) => now[key] !== before[key]);
-  const report = (labels: Labels) => (key: string) => (labels[key] ? `${key}=${labels[key]}` : key);
-  return [
-    ...(lost.length === 0 ? [] : [`lost label ${list(lost.map(report(before)))}`]),
-    ...(got.length === 0 ? [] : [`got label ${list(got.map(report(now)))}`]),
-  ];
 }
 
 function annotationChanges(before: Labels, now: Labels): string[] {

@@ -1,0 +1,30 @@
+/** `sluice why node/NAME` for a node that the log knows, but that is deleted or no egress node. */
+import type { Snapshot } from '../../analysis/snapshot.ts';
+import type { StoredEvent } from '../../core/events/event.ts';
+import { topicOf } from '../../core/events/subject.ts';
+import { moment, printable } from '../../core/sentences.ts';
+import { exit, Failure } from '../shared/failure.ts';
+import type { Readable } from '../shared/read.ts';
+import { type Terminal, writeText } from '../shared/terminal.ts';
+import { incidentsOfNode, nodeIncidentsText } from './node-incidents.ts';
+import type { WhyAsk } from './question.ts';
+
+/** `fact` is the last one on the node. Exit code 1; throws Failure if it shows no incident. */
+export async function whyFormerNode(
+  log: Readable,
+  snapshot: Snapshot,
+  fact: StoredEvent,
+  { output, all }: Pick<WhyAsk, 'output' | 'all'>,
+  terminal: Terminal,
+): Promise<number> {
+  const { name } = topicOf(fact.event);
+  const state =
+    fact.event.kind === 'NodeDeleted'
+      ? `was deleted at ${moment(fact.atMs, terminal.nowMs())}`
+      : 'is no egress node: no EgressIP selects it';
+  const sentence = `${name} ${state}. For its past, see: sluice history node/${name}`;
+  const incidents = output === 'json' ? [] : await incidentsOfNode(log, snapshot, name, terminal);
+  if (incidents.length === 0) throw new Failure(exit.notFine, sentence);
+  writeText(terminal, `${printable(sentence)}\n\n${nodeIncidentsText(incidents, all, terminal)}`);
+  return exit.notFine;
+}

@@ -1,0 +1,314 @@
+/** Ordinary nights, and the report on them. Each test keeps its own record of what happened. */
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { objectName } from '../../analysis/coverage.ts';
+import { incidentsFrom } from '../../cli/history/archive/read.ts';
+import { writeArchive } from '../../cli/history/archive/write.ts';
+import type { IncidentRecord } from '../../cli/shared/incidents/text.ts';
+import { LogCopy } from '../../cli/shared/log-copy.ts';
+import { incidentsUntil } from '../../cli/ui/incidents.ts';
+import type { Live } from '../../cli/ui/live.ts';
+import { EGRESSIPS, NAMESPACES, NODES } from '../../core/kinds.ts';
+import { moment } from '../../core/sentences.ts';
+import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
+import { select } from '../worlds/assist.ts';
+import { names, Site, type WayName } from './incident-world.ts';
+import { logOf, screenAt } from './stage.ts';
+
+const MINUTE = 60_000;
+const HOUR = 60 * MINUTE;
+
+interface Report {
+  readonly incidents: IncidentRecord[];
+  readonly unknown: string[];
+}
+
+let site: Site;
+const begin = async (way: WayName, ...spares: string[]) => {
+  site = new Site(way);
+  return (await site.start(...spares)).world;
+};
+
+const reportSince = async (sinceMs?: number): Promise<Report> =>
+  JSON.parse(await site.history('json', sinceMs));
+const summaries = async () => (await reportSince()).incidents.map(({ summary }) => summary);
+const clock = (atMs: number) => moment(atMs, site.world.nowMs);
+
+async function archivedSince(sinceMs?: number): Promise<Report> {
+  const { nowMs, events } = site.world;
+  const archive = screenAt(nowMs, { err: () => {} });
+  const screen = screenAt(nowMs);
+  await writeArchive(logOf(events), undefined, archive);
+  const folder = temporaryFolder();
+  try {
+    writeFileSync(join(folder, 'log.jsonl'), archive.text());
+    const ask = { sinceMs, output: 'json', settings: { excluded: undefined } } as const;
+    await incidentsFrom([folder], ask, screen);
+    return JSON.parse(screen.text());
+  } finally {
+    removeFolder(folder);
+  }
+}
+
+function cordon(node: string, unschedulable: boolean) {
+  site.world.patch(`${NODES}/${node}`, { spec: { unschedulable } });
+}
+
+async function reboot(node: string) {
+  const { world } = site;
+  world.prober.setReachable(node, false);
+  await world.advance(40_000);
+  site.setReady(node, false);
+  await world.advance(3 * MINUTE);
+  world.prober.setReachable(node, true);
+  site.setReady(node, true);
+  await world.advance(MINUTE);
+}
+
+describe('the morning report', () => {
+  afterEach(() => site.world.end());
+
+  for (const way of ['assist', 'a takeover'] as const) {
+    it(`in ${way}, tells an upgrade that reboots each node from a crash`, async () => {
+      const world = await begin(way, 'worker-1');
+      const truth: (readonly [string, boolean])[] = [];
+      for (const node of ['worker-4', 'worker-1']) {
+        assert.equal(site.on(node), names.length);
+        cordon(node, true);
+        await world.advance(2 * MINUTE);
+        await reboot(node);
+        cordon(node, false);
+        await world.advance(2 * MINUTE);
+        truth.push([`node/${node}`, true]);
+      }
+      assert.equal(site.on('worker-4'), names.length);
+      await reboot('worker-4');
+      truth.push(['node/worker-4', false]);
+      const { incidents } = await reportSince();
+      const told = incidents.map((one) => [one.objects.join(), one.maintenance === true]);
+      assert.deepEqual(told, truth);
+      assert.match(incidents[0]!.summary, /^worker-4 stopped answering while cordoned: 25 /);
+      assert.match(incidents[2]!.summary, /^worker-4 stopped answering: 25 /);
+    });
+
+    it(`in ${way}, lists addresses that have had no node for hours`, async () => {
+      const world = await begin(way);
+      const lostMs = world.nowMs;
+      site.setReady('worker-4', false);
+      await world.advance(3 * HOUR);
+      assert.equal(site.on(''), names.length);
+      const sentence = 'worker-4 was reported NotReady: 25 addresses have no node';
+      const sinceMs = world.nowMs - HOUR;
+      for (const { incidents } of [await reportSince(sinceMs), await archivedSince(sinceMs)]) {
+        const told = incidents.map(({ summary, start, end }) => [summary, start, end]);
+        assert.deepEqual(told, [[sentence, new Date(lostMs).toISOString(), undefined]]);
+      }
+      assert.match((await site.recent()).join(), new RegExp(sentence));
+    });
+  }
+
+  it('lists addresses that have waited for hours, also on a dead node', async () => {
+    for (const way of ['assist', 'a takeover'] as const) {
+      const world = await begin(way, 'worker-1');
+      await (way === 'assist' ? world.builtIn.stop() : world.stop(['publisher']));
+      site.setReady('worker-4', false);
+      await world.advance(3 * HOUR);
+      assert.equal(site.on('worker-4'), names.length);
+      const sinceMs = world.nowMs - HOUR;
+      for (const { incidents } of [await reportSince(sinceMs), await archivedSince(sinceMs)])
+        assert.match(incidents[0]?.summary ?? '', /^worker-4 .*: 25 addresses wait for a new/);
+      await world.end();
+    }
+  });
+
+  it('names a node that is deleted while it is cordoned', async () => {
+    const world = await begin('a takeover', 'worker-1');
+    cordon('worker-4', true);
+    await world.advance(MINUTE);
+    world.delete(`${NODES}/worker-4`);
+    await site.until(() => site.on('worker-1') === names.length);
+    assert.match((await summaries()).join(), /^worker-4 was deleted while cordoned: 25 /);
+  });
+
+  it('does not excuse a crash because the node is cordoned afterwards', async () => {
+    const world = await begin('a takeover');
+    site.setReady('worker-4', false);
+    await world.advance(MINUTE);
+    cordon('worker-4', true);
+    await world.advance(MINUTE);
+    assert.match((await summaries()).join(), /^worker-4 was reported NotReady: 25 /);
+  });
+
+  describe('on a silent agent in assist', () => {
+    async function silenceAgent(node: string, ms: number) {
+      site.world.prober.setReachable(node, 'host');
+      await site.world.advance(ms);
+      site.world.prober.setReachable(node, true);
+      await site.world.advance(2 * MINUTE);
+    }
+
+    it('names each node, and counts from its first failed probe', async () => {
+      const world = await begin('assist', 'worker-1');
+      const silentMs = [];
+      for (const [node, other] of [
+        ['worker-4', 'worker-1'],
+        ['worker-1', 'worker-4'],
+      ] as const) {
+        silentMs.push(world.nowMs);
+        await silenceAgent(node, 20_000);
+        assert.equal(site.on(other), names.length);
+      }
+      const incidents = await site.incidents();
+      const causes = incidents.map(({ summary }) => summary.split(':')[0]);
+      assert.deepEqual(causes, ['worker-4 stopped answering', 'worker-1 stopped answering']);
+      for (const [index, { start }] of incidents.entries()) {
+        const lateMs = Date.parse(start) - silentMs[index]!;
+        assert.ok(lateMs >= 0 && lateMs <= 3_000, `it begins ${lateMs} ms after the silence`);
+      }
+    });
+
+    it('has nothing if no address moved', async () => {
+      await begin('assist', 'worker-1');
+      await silenceAgent('worker-4', 200);
+      assert.equal(site.on('worker-4'), names.length);
+      assert.deepEqual(await summaries(), []);
+    });
+
+    it('blames a label that is removed meanwhile', async () => {
+      const world = await begin('assist', 'worker-1');
+      world.prober.setReachable('worker-4', 'host');
+      const isSuspect = () =>
+        world.events.some(({ event }) => event.kind === 'ReachabilityObserved' && event.suspect);
+      await site.until(isSuspect);
+      await world.advance(100);
+      assert.equal(site.on('worker-4'), names.length);
+      world.label('worker-4', false);
+      await world.advance(MINUTE);
+      assert.match((await summaries()).join(), /^worker-4 was relabelled/);
+    });
+  });
+
+  describe('after a power cut that also stopped Sluice', () => {
+    async function cutPower(isBack: boolean) {
+      const world = await begin('a takeover', 'worker-1');
+      const fromMs = world.nowMs;
+      await world.stop();
+      site.setReady('worker-4', false);
+      await world.advance(10 * MINUTE);
+      site.setReady('worker-4', isBack);
+      const untilMs = world.nowMs;
+      world.start();
+      await world.advance(MINUTE);
+      return new RegExp(`between ${clock(fromMs)} and ${clock(untilMs)} is unknown`, 'i');
+    }
+
+    it('names the time that nobody saw, and gives no all-clear for it', async () => {
+      const gap = await cutPower(true);
+      for (const { incidents, unknown } of [await reportSince(), await archivedSince()]) {
+        assert.deepEqual(incidents, []);
+        assert.match(unknown.join('\n'), gap);
+      }
+      assert.doesNotMatch(await site.history(), /has no incident since/);
+      const copy = new LogCopy();
+      copy.load(site.world.events.map((one) => ({ ...one, subject: objectName(one.event) })));
+      const live = { copy, completeSinceMs: 0 } as Live;
+      assert.equal(incidentsUntil(live, Infinity).unwatched?.length, 1);
+      assert.match((await site.recent()).join('\n'), gap);
+      await site.world.advance(HOUR);
+      assert.deepEqual(await site.recent(), []);
+    });
+
+    it('says that what it found at the end may have begun earlier', async () => {
+      await cutPower(false);
+      assert.equal(site.on('worker-1'), names.length);
+      const [incident] = await site.incidents();
+      assert.match(incident!.summary, /moved .*\. It may have begun up to 10m earlier$/);
+    });
+
+    it('writes nothing more at the next restarts', async () => {
+      await cutPower(true);
+      const { world } = site;
+      const { length } = world.events;
+      await world.stop();
+      await world.advance(20_000);
+      world.start();
+      await world.advance(MINUTE);
+      assert.deepEqual(world.events.slice(length), []);
+    });
+  });
+
+  it('says when a node that flaps last failed', async () => {
+    const world = await begin('a takeover');
+    let backMs = 0;
+    for (let flap = 0; flap < 2; flap++) {
+      site.setReady('worker-4', false);
+      await world.advance(MINUTE);
+      site.setReady('worker-4', true);
+      backMs = await site.until(() => site.on('worker-4') === names.length);
+      await world.advance(23 * MINUTE);
+    }
+    const end = new RegExp(`ended at ${clock(backMs)} \\(23m ago\\)`);
+    assert.match((await site.recent()).join(), end);
+    assert.match(await site.history(), end);
+    assert.match(await site.about('why', 'node/worker-4'), end);
+    const againMs = world.nowMs;
+    site.setReady('worker-4', false);
+    await world.advance(5 * MINUTE);
+    assert.match((await site.recent()).join(), new RegExp(`last changed at ${clock(againMs)}`));
+  });
+
+  it('names the label that changed, and counts from the change', async () => {
+    const world = await begin('a takeover', 'worker-1');
+    world.label('worker-4', false);
+    await site.until(() => site.on('worker-1') === names.length);
+    const [incident] = await site.incidents();
+    assert.deepEqual(incident?.labels, ['k8s.ovn.org/egress-assignable']);
+    assert.match(incident.summary, /\(lost label k8s.ovn.org\/egress-assignable\): .* the change$/);
+  });
+
+  it('names the namespaces by the labels that they had then', async () => {
+    site = new Site('a takeover');
+    site.world.cluster.setServed(NAMESPACES, true);
+    const { world } = await site.start('worker-1');
+    for (const name of ['shop', 'left']) world.namespace(name, { team: 'web' });
+    world.namespace('joined', { team: 'other' });
+    const namespaceSelector = { matchLabels: { team: 'web' } };
+    world.patch(`${EGRESSIPS}/web-1`, { spec: { namespaceSelector } });
+    await world.advance(MINUTE);
+    select(world, 'web-1', 'typo', false);
+    await world.advance(MINUTE);
+    world.patch(`${EGRESSIPS}/web-1`, { spec: { egressNodeSelector: null } });
+    await world.advance(MINUTE);
+    world.namespace('left', { team: 'other' });
+    world.namespace('joined', { team: 'web' });
+    await world.advance(MINUTE);
+    for (const { incidents } of [await reportSince(), await archivedSince()])
+      assert.deepEqual(incidents[0]?.namespaces, ['left', 'shop']);
+    assert.match(await site.history(), /^ +Namespaces: left, shop$/m);
+    assert.doesNotMatch((await site.status({ output: 'json' })).text, /"left"/);
+  });
+
+  describe('why node/NAME', () => {
+    it('knows a node that was deleted, and what left it', async () => {
+      const world = await begin('assist', 'worker-1');
+      const deletedMs = world.nowMs;
+      world.delete(`${NODES}/worker-4`);
+      await world.advance(MINUTE);
+      const text = await site.about('why', 'node/worker-4');
+      assert.match(text, new RegExp(`^worker-4 was deleted at ${clock(deletedMs)}`));
+      assert.match(text, /web-25 +10\.0\.1\.25 +worker-1/);
+      await world.advance(25 * HOUR);
+      await assert.rejects(site.about('why', 'node/worker-4'), /was deleted at .*history node/);
+      await assert.rejects(site.about('why', 'node/worker-2'), /Did you mean "worker-1"/);
+    });
+
+    it('knows a node that has lost its label', async () => {
+      const world = await begin('a takeover', 'worker-1');
+      world.label('worker-4', false);
+      await world.advance(MINUTE);
+      const text = await site.about('why', 'node/worker-4');
+      assert.match(text, /^worker-4 is no egress node.*\n[^]*web-1 +10\.0\.1\.1 +worker-1/);
+    });
+  });
+});
