@@ -46,7 +46,7 @@ function optional<T>(key: string, about: string, value: z.ZodType<T>): Setting<T
 
 const levels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const;
 
-/** The environment variables; `docs/guide/failover.md` explains the probes' defaults. */
+/** The environment variables; `docs/reference/probes.md` explains the probes' defaults. */
 export const environment = {
   prefix: setting(
     'SLUICE_PREFIX',
