@@ -152,6 +152,8 @@ export async function pastOf(log: Readable, atMs: number, signal: AbortSignal): 
   }
   const last = [...subjects.values()].sort((a, b) => a.atMs - b.atMs);
   return {
+    // Waits for the past must also know the state of the link.
+    ...log,
     last,
     read: (options, until) =>
       options.from === 'last-per-subject' && options.filter === undefined
@@ -181,6 +183,7 @@ async function* eventsUntil(
   const { filter, sinceMs } = options;
   for await (const read of eventsOf(log, { streams, filter, sinceMs }, signal)) {
     if (read.atMs > atMs + SKEW_MS) return;
+    options.onProgress?.();
     if (read.atMs <= atMs && streams.includes(read.stream)) yield read;
   }
 }
