@@ -4,12 +4,17 @@ import { isObject, type JsonObject, listOf, property } from '../../core/json.ts'
 /** This also finds `egress_ips`, the parameter `egress.ip`, and `ips:` below `egress:`. */
 const EGRESS_IP: RegExp = /egress[-_.:{"'\s]*ips?(?![a-z])|egressip/i;
 
+/** The chart of OVN-Kubernetes has these settings, and makes no EgressIP. */
+const OVN_SETTINGS: RegExp = /\b(enableEgressIp|egressIpHealthCheckPort)\b/g;
+
+const namesEgressIP = (text: string): boolean => EGRESS_IP.test(text.replaceAll(OVN_SETTINGS, ''));
+
 export function valuesNameEgressIP(kind: string, object: JsonObject): boolean {
   // Aliases of YAML may repeat a value many times.
   const seen = new Set(inlineValuesOf(kind, object));
   for (const value of seen) {
-    if (typeof value === 'string' && EGRESS_IP.test(withoutComments(value))) return true;
-    if (isObject(value) && namesOf(value).some((name) => EGRESS_IP.test(name))) return true;
+    if (typeof value === 'string' && namesEgressIP(withoutComments(value))) return true;
+    if (isObject(value) && namesOf(value).some(namesEgressIP)) return true;
     if (typeof value === 'object' && value !== null)
       for (const inner of Object.values(value)) seen.add(inner);
   }
