@@ -7,15 +7,16 @@ export {
   planOf,
   stoppedBy,
 } from './plan/addresses.ts';
-export { type Applied, appliedTo, LABEL_SELECTORS } from './plan/applied.ts';
+export { type Applied, ARGO_SYNC_OPTIONS, LABEL_SELECTORS, nextApplyOf } from './plan/applied.ts';
 export { type BgpPlan, bgpPlanOf, missingForBgpPlan, type ObjectChange } from './plan/bgp.ts';
 export type { ClaimChange } from './plan/claims.ts';
 export { drainRisks } from './plan/egress-routes.ts';
+export { usesFlux } from './plan/flux.ts';
 export { type Forecast, forecastOf } from './plan/forecast.ts';
 export {
   changesHandWritten,
   handWrittenKinds,
-  loggedHandWritten,
+  placeOfHandWritten,
   unjudgedRouters,
 } from './plan/hand-written.ts';
 export type { NamespacePlan } from './plan/namespaces.ts';

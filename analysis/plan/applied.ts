@@ -1,17 +1,28 @@
-/** What was applied to an object before. An apply removes only those fields that its file omits. */
+/** What the next apply removes from an object: the fields that its tool owns and its file omits. */
 import { LAST_APPLIED } from '../../core/annotations.ts';
-import { isObject, type JsonObject, listOf, parseJson, property, textOf } from '../../core/json.ts';
-import { labelSelectorOf } from '../../core/kube-object.ts';
-import { isDefaultSelector } from '../../core/selector.ts';
+import { isObject, type JsonObject, parseJson, property, textOf } from '../../core/json.ts';
+import { isOfFlux, isSkippedByFlux, takenByFlux } from './flux.ts';
+import { contentOf, ownedBy, owns, type Writer, writersOf } from './writers.ts';
 
 export interface Applied {
   /** The last file of a client-side apply, as kubectl and Argo CD store it. */
   readonly manifest: JsonObject;
-  /** The labels, annotations and spec that Helm or a server-side apply owns. */
+  /** The further labels, annotations and spec that go if the file omits them. */
   readonly owned: JsonObject;
-  /** The server merges the spec, and not the client. */
-  readonly isServerSide: boolean;
+  /** A selector of the file replaces the old one, and is not merged with it. */
+  readonly replacesSelectors: boolean;
 }
+
+export type NextApply =
+  | {
+      readonly kind: 'Known';
+      readonly applied: Applied;
+      /** Absent = Flux is not expected to adopt the object. */
+      readonly ifAdopted?: Applied;
+    }
+  /** The file tells Flux to leave an existing object as it is. */
+  | { readonly kind: 'Skipped' }
+  | { readonly kind: 'Unknown'; readonly reason: 'NoManagedFields' | 'HiddenByHelm' };
 
 /** The CRDs declare these fields of a spec atomic, so each has its owner as a whole. */
 export const LABEL_SELECTORS: readonly string[] = [
@@ -21,117 +32,105 @@ export const LABEL_SELECTORS: readonly string[] = [
   'egressNodeSelector',
 ];
 
+export const ARGO_SYNC_OPTIONS: string = 'argocd.argoproj.io/sync-options';
+const ARGO_TRACKING: string = 'argocd.argoproj.io/tracking-id';
 const HELM_RELEASE: string = 'meta.helm.sh/release-name';
 
-/** Tools and controllers write the keys that begin so, and no file needs to have them. */
-const ADDED_BY_TOOLS: readonly string[] = [
-  'app.kubernetes.io/managed-by',
-  'meta.helm.sh/',
-  'helm.toolkit.fluxcd.io/',
-  'kustomize.toolkit.fluxcd.io/name',
-  'argocd.argoproj.io/instance',
-  'k8s.ovn.org/host-cidrs',
-  'k8s.ovn.org/node-',
-];
-
-const isFromFile = (key: string): boolean => !ADDED_BY_TOOLS.some((start) => key.startsWith(start));
-
-/** An entry of `metadata.managedFields`. */
-interface Writer {
-  readonly isApply: boolean;
-  /** This includes programs that embed Helm, such as the helm-controller of Flux. */
-  readonly isHelm: boolean;
-  readonly fields: unknown;
+/**
+ * If several tools have applied the object, the fields of all of them count, because any of them
+ * may apply the next file. `hasFlux` is about the cluster.
+ */
+export function nextApplyOf(live: unknown, file: unknown, hasFlux: boolean): NextApply {
+  const writers = writersOf(live);
+  const isForFlux = isOfFlux(live, file, writers);
+  if (isForFlux && isSkippedByFlux(file)) return { kind: 'Skipped' };
+  if (!isForFlux && isReplaced(live, file, writers)) {
+    const applied = { manifest: {}, owned: contentOf(live), replacesSelectors: true };
+    return { kind: 'Known', applied };
+  }
+  const mayBeAdopted = hasFlux && !isReleased(live) && !isOfArgo(live, file, writers);
+  const needsWriters = isForFlux || mayBeAdopted || isReleased(live) || !storedFileOf(live);
+  if (needsWriters && writers.length === 0) return { kind: 'Unknown', reason: 'NoManagedFields' };
+  if (isReleased(live) && hidesHelmFields(writers))
+    return { kind: 'Unknown', reason: 'HiddenByHelm' };
+  if (isForFlux) return { kind: 'Known', applied: appliedByFlux(live, file, writers) };
+  const applied = appliedSoFar(live, writers);
+  if (!mayBeAdopted) return { kind: 'Known', applied };
+  return { kind: 'Known', applied, ifAdopted: appliedByFlux(live, file, writers) };
 }
 
-/**
- * Undefined = the object does not tell. If several tools have applied it, the fields of all of them
- * count, because any of them may apply the next file.
- */
-export function appliedTo(live: unknown): Applied | undefined {
-  const writers = writersOf(live);
-  const annotations = property(live, 'metadata', 'annotations');
-  const stored = parseJson(textOf(property(annotations, LAST_APPLIED)));
-  const isReleased = property(annotations, HELM_RELEASE) !== undefined;
-  if (writers.length === 0 && (isReleased || !isObject(stored))) return undefined;
-  if (isReleased && hidesHelmFields(writers)) return undefined;
+function appliedSoFar(live: unknown, writers: readonly Writer[]): Applied {
   const appliers = writers.filter(({ isApply }) => isApply);
   // `kubectl apply --server-side` keeps the annotation, but goes by the owners.
-  const isClientSide = isObject(stored) && !appliers.some(ownsManifest);
-  const isServerSide = !isClientSide && appliers.some((writer) => owns(writer, 'f:spec'));
-  const deployers = writers.filter(({ isApply, isHelm }) => isApply || isHelm);
+  const manifest = appliers.some(ownsManifest) ? undefined : storedFileOf(live);
   return {
-    manifest: isClientSide ? stored : {},
-    owned: ownedBy(deployers, live),
-    isServerSide,
+    manifest: manifest ?? {},
+    owned: ownedBy(deployersOf(live, writers), live),
+    replacesSelectors: manifest === undefined && appliers.some((one) => owns(one, 'f:spec')),
   };
 }
 
-function writersOf(live: unknown): readonly Writer[] {
-  return listOf(property(live, 'metadata', 'managedFields'))
-    .filter((entry) => property(entry, 'subresource') === undefined)
-    .map((entry) => ({
-      isApply: property(entry, 'operation') === 'Apply',
-      isHelm: textOf(property(entry, 'manager')).includes('helm'),
-      fields: property(entry, 'fieldsV1'),
-    }));
+function appliedByFlux(live: unknown, file: unknown, writers: readonly Writer[]): Applied {
+  const owners = [...deployersOf(live, writers), ...takenByFlux(live, file, writers)];
+  return { ...appliedSoFar(live, writers), owned: ownedBy(owners, live), replacesSelectors: true };
 }
 
-const owns = ({ fields }: Writer, ...path: readonly string[]): boolean =>
-  property(fields, ...path) !== undefined;
+/** The writers that remove a field of their own if their next file omits it. */
+function deployersOf(live: unknown, writers: readonly Writer[]): readonly Writer[] {
+  // `helm install --create-namespace` sets this label, and never writes to the namespace again.
+  const hasOnlyCreated = (writer: Writer): boolean =>
+    !isReleased(live) && owns(writer, 'f:metadata', 'f:labels', 'f:name');
+  return writers.filter((writer) => (isHelm(writer) ? !hasOnlyCreated(writer) : writer.isApply));
+}
+
+const annotationOf = (object: unknown, key: string): string =>
+  textOf(property(object, 'metadata', 'annotations', key));
+
+function storedFileOf(live: unknown): JsonObject | undefined {
+  const stored = parseJson(annotationOf(live, LAST_APPLIED));
+  return isObject(stored) ? stored : undefined;
+}
 
 const ownsManifest = (writer: Writer): boolean =>
   owns(writer, 'f:metadata', 'f:annotations', `f:${LAST_APPLIED}`);
+
+const isReleased = (live: unknown): boolean => annotationOf(live, HELM_RELEASE) !== '';
+
+/** This includes programs that embed Helm, such as the helm-controller of Flux. */
+const isHelm = ({ manager }: Writer): boolean => manager.includes('helm');
+
+const isArgo = ({ manager }: Writer): boolean => /^argocd-(application-)?controller$/.test(manager);
+
+const isOfArgo = (live: unknown, file: unknown, writers: readonly Writer[]): boolean =>
+  writers.some(isArgo) ||
+  annotationOf(live, ARGO_TRACKING) !== '' ||
+  annotationOf(file, ARGO_SYNC_OPTIONS) !== '';
+
+/** Whether the file takes the place of the object, whoever has written its fields. */
+function isReplaced(live: unknown, file: unknown, writers: readonly Writer[]): boolean {
+  const options = [live, file].flatMap((one) => annotationOf(one, ARGO_SYNC_OPTIONS).split(','));
+  if (options.some((option) => option.trim() === 'Replace=true')) return true;
+  if (isReleased(live)) return false;
+  const isStored = storedFileOf(live) !== undefined;
+  return writers.some((writer) => {
+    // With `--save-config`, kubectl replace stores its file too.
+    if (writer.manager === 'kubectl-replace') return !isStored || ownsManifest(writer);
+    // In its other modes, Argo CD stores its file or applies on the server.
+    return isArgo(writer) && !writer.isApply && !isStored;
+  });
+}
 
 /**
  * Helm 3 owns only the values that it has changed, but removes all that its last chart had. So the
  * owners say too little if another client has created the object, or has edited a selector.
  */
 function hidesHelmFields(writers: readonly Writer[]): boolean {
-  if (writers.some(({ isHelm, isApply }) => isHelm && isApply)) return false;
+  if (writers.some((writer) => isHelm(writer) && writer.isApply)) return false;
   const hasCreated = (writer: Writer): boolean =>
     owns(writer, 'f:metadata', 'f:labels', '.') || owns(writer, 'f:spec', '.');
   const hasSelector = (writer: Writer): boolean =>
     LABEL_SELECTORS.some((key) => owns(writer, 'f:spec', `f:${key}`));
   return writers
-    .filter((writer) => !writer.isHelm && !writer.isApply && !ownsManifest(writer))
+    .filter((writer) => !isHelm(writer) && !writer.isApply && !ownsManifest(writer))
     .some((writer) => hasCreated(writer) || hasSelector(writer));
-}
-
-function ownedBy(writers: readonly Writer[], live: unknown): JsonObject {
-  const partAt = (...path: readonly string[]): JsonObject => {
-    const sets = writers.map(({ fields }) => property(fields, ...path.map((key) => `f:${key}`)));
-    return partOf(property(live, ...path), sets);
-  };
-  const fromFiles = (texts: JsonObject): JsonObject =>
-    Object.fromEntries(Object.entries(texts).filter(([key]) => isFromFile(key)));
-  const metadata = {
-    labels: fromFiles(partAt('metadata', 'labels')),
-    annotations: fromFiles(partAt('metadata', 'annotations')),
-  };
-  const isSelectorApplied = writers.some(
-    (writer) => writer.isApply && owns(writer, 'f:spec', 'f:egressNodeSelector'),
-  );
-  const spec = partAt('spec');
-  return { metadata, spec: isSelectorApplied ? spec : withoutDefaultSelector(spec) };
-}
-
-/** `sets` are in the format FieldsV1, in which an empty set stands for the whole value. */
-function partOf(value: unknown, sets: readonly unknown[]): JsonObject {
-  const entries = Object.entries(isObject(value) ? value : {}).flatMap(([key, inner]) => {
-    const own = sets.map((set) => property(set, `f:${key}`)).filter(isObject);
-    if (own.length === 0) return [];
-    const isWhole = !isObject(inner) || own.some((set) => Object.keys(set).length === 0);
-    return [[key, isWhole ? inner : partOf(inner, own)] as const];
-  });
-  return Object.fromEntries(entries);
-}
-
-/** Helm 3 also owns the default that the server has added, but its patches leave that in place. */
-function withoutDefaultSelector(spec: JsonObject): JsonObject {
-  const selector = spec['egressNodeSelector'];
-  if (!isObject(selector)) return spec;
-  const { matchExpressions, ...given } = selector;
-  const hasDefault = isDefaultSelector(labelSelectorOf({ matchExpressions }));
-  return hasDefault ? { ...spec, egressNodeSelector: given } : spec;
 }

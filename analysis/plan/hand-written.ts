@@ -14,7 +14,8 @@ import { transportOf } from '../bgp/routed/transport.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { kinds } from '../../core/kinds.ts';
 import { selectorAt } from '../bgp/egress-advertisements.ts';
-import { appliedTo } from './applied.ts';
+import { type Applied, nextApplyOf } from './applied.ts';
+import { usesFlux } from './flux.ts';
 
 export const handWrittenKinds = [
   'RouteAdvertisements',
@@ -30,23 +31,27 @@ const manifestsOf = (snapshot: Snapshot, kind: ManagedKind): readonly unknown[] 
     spec: parseJson(spec),
   }));
 
-interface Logged {
+interface Place {
   readonly kind: ManagedKind;
   readonly name: string;
   readonly frrNamespace: string;
 }
 
-/** Where the cluster has the object of a manifest, if only the log of an installation shows it. */
-export function loggedHandWritten(
+/** Where to read the object of a manifest, because the log and lists lack its managed fields. */
+export function placeOfHandWritten(
   snapshot: Snapshot,
   given: string,
   manifest: unknown,
-): Logged | undefined {
+): Place | undefined {
   const kind = handWrittenKinds.find((one) => one === given);
-  if (kind === undefined || !snapshot.knows('components')) return undefined;
-  const { bgp: state } = snapshot;
+  if (kind === undefined) return undefined;
   const name = textOf(property(manifest, 'metadata', 'name'));
-  return state.object(kind, name) && { kind, name, frrNamespace: state.frrNamespace };
+  const listed = manifestsOf(snapshot, kind).find(
+    (object) => property(object, 'metadata', 'name') === name,
+  );
+  if (listed === undefined) return undefined;
+  const namespace = textOf(property(listed, 'metadata', 'namespace'));
+  return { kind, name, frrNamespace: namespace || snapshot.bgp.frrNamespace };
 }
 
 /** The API server adds these fields of frr-k8s, by the end of their path. */
@@ -120,10 +125,15 @@ export function changesHandWritten(
     const own = property(known, 'metadata', 'namespace');
     if (own && namespace && own !== namespace) return false;
     const isSame = (object: unknown): boolean => hasContentOf(object, manifest, isSelected);
-    // An apply keeps what others have added to the last applied manifest.
-    const applied = appliedTo(known);
-    const earlier = [applied?.manifest, applied?.owned].filter(hasSpec);
-    return isSame(known) || (earlier.length > 0 && earlier.every(isSame));
+    if (isSame(known)) return true;
+    const next = nextApplyOf(known, manifest, usesFlux(snapshot));
+    if (next.kind !== 'Known') return next.kind === 'Skipped';
+    // An apply keeps what others have added to the fields that it owns.
+    const repeats = (applied: Applied): boolean => {
+      const earlier = [applied.manifest, applied.owned].filter(hasSpec);
+      return earlier.length > 0 && earlier.every(isSame);
+    };
+    return repeats(next.applied) && (next.ifAdopted === undefined || repeats(next.ifAdopted));
   });
 }
 

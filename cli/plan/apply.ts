@@ -1,6 +1,5 @@
 /** Applies objects to a draft, as kubectl, Helm or a server-side apply would. */
 import {
-  appliedTo,
   betaRoutingOf,
   claimOf,
   cloudConfigurationOf,
@@ -13,26 +12,28 @@ import {
 } from '../../analysis/plan.ts';
 import { apiOfTopic, idOf, isRoutingTopic } from '../../core/events/apis.ts';
 import type { Node } from '../../core/events/fact.ts';
-import { isObject, type JsonObject, property } from '../../core/json.ts';
+import type { JsonObject } from '../../core/json.ts';
 import { kinds } from '../../core/kinds.ts';
-import { textsOf } from '../../core/kube-object.ts';
 import type { DrainReason } from '../../core/node-annotations.ts';
 import type { KubeObject } from '../../core/ports.ts';
-import { defaultSelector, isDefaultSelector } from '../../core/selector.ts';
 import { claimNamed } from '../shared/object-name.ts';
+import type { Assumption } from './doubt.ts';
 import type { Draft } from './draft.ts';
+import { certain, type Read, resultsOf } from './existing.ts';
 import type { Planned } from './file.ts';
 import { keyOf } from './live.ts';
-import { applyTo, byKubectl, type Existing, objectOf } from './merge.ts';
+import { applyTo, type Existing, objectOf } from './merge.ts';
 
 export interface Applying {
   /** New objects are created at this time. */
   readonly nowMs: number;
   /** The objects as the cluster has them, by `Kind/name`. */
-  readonly live?: ReadonlyMap<string, JsonObject>;
+  readonly live?: ReadonlyMap<string, Read>;
+  /** The cluster has Flux, which may adopt an object. */
+  readonly hasFlux?: boolean;
   /**
-   * Where it is unknown what was applied, the less likely result: omitted labels and annotations
-   * go, and the default selector stays beside new `matchLabels`.
+   * Where it is unknown what the apply removes, the less likely result: omitted fields go, and the
+   * default selector stays beside new `matchLabels`.
    */
   readonly worst?: boolean;
 }
@@ -52,28 +53,24 @@ export function knownOf(
   return isRoutingTopic(topic) ? draft.knownRouting(id) : draft.knownConfig(id);
 }
 
-/** Returns what had to be assumed, half a sentence each. */
+/** Returns what had to be assumed. */
 export function applyObjects(
   draft: Draft,
   objects: readonly Planned[],
-  { nowMs, live, worst = false }: Applying,
-): readonly string[] {
-  const results = new Map<string, Existing>();
-  const assumed: string[] = [];
+  { nowMs, live, hasFlux = false, worst = false }: Applying,
+): readonly Assumption[] {
+  const applied = new Map<string, Existing>();
+  const assumed: Assumption[] = [];
   for (const one of objects) {
     const known = knownOf(draft, one);
-    const read = live?.get(keyOf(one));
-    let before = results.get(keyOf(one));
-    // The kubeconfig may name another cluster than that of the log.
-    const isSame = read !== undefined && property(read, 'metadata', 'uid') === known?.uid;
-    const applied = isSame && appliedTo(read);
-    if (applied) before ??= { live: read, applied };
-    if (before === undefined && known !== undefined) {
-      before = guessed(known, one, worst);
-      assumed.push(...assumptionsOf(known, one));
-    }
-    const after = applyTo(before, before === undefined ? asCreated(one.object) : one.object);
-    results.set(keyOf(one), after);
+    const earlier = applied.get(keyOf(one));
+    const results =
+      earlier === undefined && known !== undefined
+        ? resultsOf(one, known, live?.get(keyOf(one)), hasFlux)
+        : certain(applyTo(earlier, earlier === undefined ? asCreated(one.object) : one.object));
+    assumed.push(...results.assumed);
+    const after = worst ? results.worst : results.expected;
+    applied.set(keyOf(one), after);
     const uid = known?.uid ?? `planned-${one.name}`;
     const metadata = {
       ...objectOf(after.live['metadata']),
@@ -94,47 +91,6 @@ function asCreated(object: JsonObject): JsonObject {
     text ?? '',
   ]);
   return { ...object, metadata: { ...metadata, labels: Object.fromEntries(labels) } };
-}
-
-/** The log has labels and annotations; the spec of the file is taken as the whole. */
-function guessed(known: object, one: Planned, worst: boolean): Existing {
-  const metadata = {
-    labels: property(known, 'labels'),
-    annotations: property(known, 'annotations'),
-  };
-  const keepsDefault = worst && extendsDefault(known, one);
-  const spec = {
-    ...(keepsDefault && { egressNodeSelector: defaultSelector }),
-    ...(property(known, 'cordoned') === true && { unschedulable: true }),
-  };
-  const live = { metadata, spec };
-  return { live, applied: byKubectl(worst ? { metadata: setByPeople(known) } : {}) };
-}
-
-/** The other annotations come from controllers. */
-function setByPeople(known: object): JsonObject {
-  const all = Object.entries(textsOf(property(known, 'annotations')));
-  const annotations = Object.fromEntries(all.filter(([key]) => key.startsWith('sluice.dev/')));
-  return { labels: property(known, 'labels'), annotations };
-}
-
-/** The server wrote the default selector, so kubectl does not remove it. */
-function extendsDefault(known: object, { kind, object }: Planned): boolean {
-  const selector = property(object, 'spec', 'egressNodeSelector');
-  if (kind !== 'EgressIP' || !isObject(selector) || 'matchExpressions' in selector) return false;
-  const { nodeSelector, selectorSource } = known as ReturnType<typeof egressIPOf>;
-  return selectorSource === 'annotation' || isDefaultSelector(nodeSelector);
-}
-
-function assumptionsOf(known: object, one: Planned): readonly string[] {
-  const object = `${one.kind.toLowerCase()}/${one.name}`;
-  const kept = ['label', 'annotation'].flatMap((what) => {
-    const given = objectOf(property(one.object, 'metadata', `${what}s`));
-    return Object.keys(textsOf(setByPeople(known)[`${what}s`]))
-      .filter((key) => !Object.hasOwn(given, key) && key !== 'kubernetes.io/metadata.name')
-      .map((key) => `${object} keeps the ${what} ${key}`);
-  });
-  return extendsDefault(known, one) ? [`${object} loses the default selector`, ...kept] : kept;
 }
 
 function put(draft: Draft, kind: Planned['kind'], object: KubeObject, nowMs: number): void {

@@ -1,12 +1,13 @@
 /** The parts of the files that could change the result, but that a plan does not judge. */
 import { dirname, resolve, sep } from 'node:path';
-import { changesHandWritten, handWrittenKinds, loggedHandWritten } from '../../analysis/plan.ts';
+import { changesHandWritten, handWrittenKinds, placeOfHandWritten } from '../../analysis/plan.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { shellWord } from '../../core/shell.ts';
 import { valuesNameEgressIP } from './chart-values.ts';
 import { type Files, planned } from './file.ts';
 import { keyOf, type ReadLive } from './live.ts';
+import { managedNamespaceOf } from './managed-namespace.ts';
 
 type Other = Files['others'][number];
 
@@ -35,16 +36,19 @@ export async function leftOut(
   readLive?: ReadLive,
 ): Promise<readonly string[]> {
   const paths = read.map((file) => resolve(file));
-  const logged = others.map(({ kind, object }) => loggedHandWritten(snapshot, kind, object));
-  const wanted = logged.filter((place) => place !== undefined);
+  const places = others.map(({ kind, object }) => placeOfHandWritten(snapshot, kind, object));
+  const wanted = places.filter((place) => place !== undefined);
   const found = wanted.length === 0 ? undefined : await readLive?.(wanted);
   return others.flatMap((other, index) => {
     const title = `${other.kind} in ${other.file} is left out`;
-    const place = logged[index];
+    const place = places[index];
     const live = place && found?.get(keyOf(place));
-    const hint = place && !live ? '; if it is unchanged, use a kubeconfig that may read it' : '';
+    const isUnread = place && !live && snapshot.knows('components');
+    const hint = isUnread ? '; if it is unchanged, use a kubeconfig that may read it' : '';
     if (changesHandWritten(snapshot, other.kind, other.object, live))
       return `${title}: a plan cannot judge hand-written BGP${hint}`;
+    const problem = managedNamespaceOf(other)?.problem;
+    if (problem !== undefined) return `${title}: its namespace is invalid: ${problem}`;
     const command = renderingOf(other, paths);
     return command === undefined ? [] : `${title}; ${command}`;
   });

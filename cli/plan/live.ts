@@ -8,6 +8,7 @@ import type { KubeAnswer } from '../../core/ports.ts';
 import { listAll } from '../check/list.ts';
 import { Failure } from '../shared/failure.ts';
 import { claimPath } from '../shared/object-name.ts';
+import type { Read } from './existing.ts';
 import type { Planned } from './file.ts';
 
 export interface Wanted {
@@ -27,16 +28,20 @@ function listedKey(kind: Wanted['kind'], object: KubeObject): string {
   return keyOf({ kind, name: namespace + object.metadata.name });
 }
 
-/** The objects of a dump, or those that `--direct` has listed. */
-export const dumpedLive = (
+/** By `Kind/name`: from the server, or else from a dump or the lists of `--direct`. */
+export async function liveObjectsOf(
   snapshot: Snapshot,
   wanted: readonly Planned[],
-): readonly (readonly [string, JsonObject])[] =>
-  [...new Set(wanted.map(({ kind }) => kind))].flatMap((kind) =>
-    (snapshot.rawObjects(kinds[kind].plural) ?? []).map(
-      (object) => [listedKey(kind, object), object] as const,
-    ),
-  );
+  readLive: ReadLive | undefined,
+): Promise<ReadonlyMap<string, Read>> {
+  const found = new Map<string, Read>();
+  for (const kind of new Set(wanted.map((one) => one.kind)))
+    for (const object of snapshot.rawObjects(kinds[kind].plural) ?? [])
+      found.set(listedKey(kind, object), { object, isListed: true });
+  if (wanted.length === 0 || readLive === undefined) return found;
+  for (const [key, object] of await readLive(wanted)) found.set(key, { object, isListed: false });
+  return found;
+}
 
 /** For more objects of a kind, one list is faster. */
 const MOST_SINGLE = 50;

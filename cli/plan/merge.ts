@@ -11,7 +11,7 @@ export interface Existing {
 export const byKubectl = (manifest: JsonObject): Applied => ({
   manifest,
   owned: {},
-  isServerSide: false,
+  replacesSelectors: false,
 });
 
 export const objectOf = (value: unknown): JsonObject => (isObject(value) ? value : {});
@@ -20,7 +20,7 @@ export const objectOf = (value: unknown): JsonObject => (isObject(value) ? value
 export function applyTo(existing: Existing | undefined, file: JsonObject): Existing {
   if (existing === undefined) return { live: merged({}, {}, file), applied: byKubectl(file) };
   const { live, applied } = existing;
-  const base = applied.isServerSide ? withoutSelectorsOf(file, live) : live;
+  const base = applied.replacesSelectors ? withoutSelectorsOf(file, live) : live;
   // kubectl adds its own annotation to the file, so the others never go as a whole.
   const annotations = property(file, 'metadata', 'annotations') ?? {};
   const metadata = { ...objectOf(file['metadata']), annotations };

@@ -9,6 +9,7 @@ import {
   missingForBgpPlan,
   stoppedBy,
   unjudgedRouters,
+  usesFlux,
 } from '../../analysis/plan.ts';
 import { isWell, problemRecord } from '../../analysis/problems.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
@@ -31,7 +32,7 @@ import { type Doubt, doubtOf } from './doubt.ts';
 import { Draft } from './draft.ts';
 import { type Files, parseFiles } from './file.ts';
 import { leftOut } from './left-out.ts';
-import { dumpedLive, type ReadLive } from './live.ts';
+import { liveObjectsOf, type ReadLive } from './live.ts';
 import { namespaceFields, namespaceText } from './namespaces.ts';
 import {
   ASSIST_TEXT,
@@ -177,13 +178,13 @@ async function draftOf(
     throw claimsAreOff(exit.unavailable, snapshot);
   const draft = new Draft(snapshot);
   const existing = objects.filter((one) => knownOf(draft, one) !== undefined);
-  const read = (existing.length > 0 && (await ask.readLive?.(existing))) || [];
-  const live = new Map([...dumpedLive(snapshot, existing), ...read]);
-  const assumed = applyObjects(draft, objects, { nowMs, live });
+  const live = await liveObjectsOf(snapshot, existing, ask.readLive);
+  const applying = { nowMs, live, hasFlux: usesFlux(snapshot) };
+  const assumed = applyObjects(draft, objects, applying);
   makeChanges(draft, ask);
   const worst = assumed.length === 0 ? undefined : new Draft(snapshot);
   if (worst !== undefined) {
-    applyObjects(worst, objects, { nowMs, live, worst: true });
+    applyObjects(worst, objects, { ...applying, worst: true });
     makeChanges(worst, ask, true);
   }
   const doubtAbout = (found: Forecast): Doubt | undefined =>

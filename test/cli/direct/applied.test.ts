@@ -56,7 +56,7 @@ async function gate(objects: readonly object[], file: object) {
 
 describe('a namespace whose file omits the selected label', () => {
   const file = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'web' } };
-  const cases: Record<string, readonly ['goes' | 'stays' | 'is unknown', object]> = {
+  const cases: Record<string, readonly ['goes' | 'stays' | 'is unknown' | 'is unread', object]> = {
     'Flux has applied it': [
       'goes',
       namespace([writer('kustomize-controller', 'Apply', labels('team'))]),
@@ -89,9 +89,28 @@ describe('a namespace whose file omits the selected label', () => {
       namespace([writer('pod-security', 'Apply', labels('cost')), byHand], stored({})),
     ],
     'nothing was ever applied': ['stays', namespace([byHand])],
-    'the dump has no managedFields': ['is unknown', namespace()],
+    'the dump has no managedFields': ['is unread', namespace()],
+    'the managedFields have no content': [
+      'is unread',
+      namespace([{ manager: 'kustomize-controller', operation: 'Apply' }]),
+    ],
+    'the dump has only an annotation, and Flux may adopt the namespace': [
+      'is unread',
+      namespace(undefined, stored({}), { 'app.kubernetes.io/part-of': 'flux' }),
+    ],
+    'Argo CD is told to replace the namespace': [
+      'goes',
+      namespace([byHand], { 'argocd.argoproj.io/sync-options': 'Prune=false, Replace=true' }),
+    ],
+    'Flux has taken the namespace from Argo CD, and removed the annotation': [
+      'stays',
+      namespace([
+        writer('argocd-controller', 'Update', labels('.', 'team')),
+        writer('kustomize-controller', 'Apply', labels('cost')),
+      ]),
+    ],
     'the dump has only an annotation from before Helm': [
-      'is unknown',
+      'is unread',
       namespace(undefined, { ...release, ...stored({}) }),
     ],
     'Helm 3 has adopted the namespace': [
@@ -104,8 +123,8 @@ describe('a namespace whose file omits the selected label', () => {
       const { code, text } = await gate([live, egressIP({ team: 'web' })], file);
       assert.equal(code, result === 'stays' ? 0 : 2, text);
       assert.equal(/^web +lose/m.test(text), result === 'goes', text);
-      const doubt = /keeps the label team\. .*--show-managed-fields/;
-      assert.equal(doubt.test(text), result === 'is unknown', text);
+      assert.equal(/keeps the label team\./.test(text), result.startsWith('is '), text);
+      assert.equal(/--show-managed-fields/.test(text), result === 'is unread', text);
     });
 
   it('stays if Flux adds it to each file', async () => {

@@ -25,6 +25,12 @@ const kustomization = (more = {}) =>
 
 const application = (helm: object) =>
   manifest('argoproj.io/v1alpha1', 'Application', { spec: { source: { chart: 'tenant', helm } } });
+const managing = (managedNamespaceMetadata: unknown, options = ['CreateNamespace=true']) => {
+  const syncPolicy = { syncOptions: options, managedNamespaceMetadata };
+  const spec = { destination: { namespace: 'web' }, syncPolicy };
+  return manifest('argoproj.io/v1alpha1', 'Application', { spec });
+};
+const ovnSettings = { enableEgressIp: true, egressIpHealthCheckPort: 9107 };
 const ownValues = readFileSync(join(chart, 'values.yaml'), 'utf8');
 
 /** n1 is the only router. `applied` are the labels that the last manifest gave the namespace. */
@@ -59,6 +65,18 @@ describe('plan --fail-on', () => {
     'unrelated kinds': [mail, manifest('v1', 'ConfigMap', { data: { kind: 'EgressIP' } })],
     'an Application with other values': [application({ values: 'egress: {ipBlock: 10.0.0.0/8}' })],
     'the Application of Sluice, with all its values': [application({ values: ownValues })],
+    'the values of OVN-Kubernetes': [
+      application({ valuesObject: { global: ovnSettings } }),
+      application({ values: 'global:\n  enableEgressIp: true\n  egressIpHealthCheckPort: 9107' }),
+      application({ parameters: [{ name: 'global.enableEgressIp', value: 'true' }] }),
+    ],
+    'an Application that keeps the label of its namespace': [managing({ labels: { team: 'web' } })],
+    'an Application without labels, beside a label set by hand': [managing({ labels: null })],
+    'an Application that does not create its namespace': [managing({ labels: { team: 'a' } }, [])],
+    'an Application whose namespace has a manifest': [
+      namespaceWith({ team: 'web' }),
+      managing({ labels: { team: 'other' } }),
+    ],
     'unchanged BGP': [advertisements()],
     'a kustomization that only lists the files': [mail, kustomization()],
     'an unchanged manifest of a namespace that was labelled by hand': [
@@ -79,6 +97,7 @@ describe('plan --fail-on', () => {
       /policytools/,
       manifest('policy.open-cluster-management.io/v1', 'ConfigurationPolicy', policy),
     ],
+    [/namespace is invalid: metadata.labels.team/, managing({ labels: { team: '$TEAM' } })],
     [/kubectl kustomize/, mail, kustomization({ patches: [{ patch: '[]' }] })],
   ];
   for (const [advice, ...files] of leftOut)
@@ -91,6 +110,9 @@ describe('plan --fail-on', () => {
   const charts = {
     text: application({ values: 'name: mail\negressip: 192.0.2.50' }),
     'nested text': application({ values: 'egress:\n  ips: [192.0.2.50]' }),
+    'beside a setting of OVN-Kubernetes': application({
+      valuesObject: { ...ovnSettings, egressIp: '192.0.2.50' },
+    }),
     parameters: application({ parameters: [{ name: 'egress.ip', value: '192.0.2.50' }] }),
     'an ApplicationSet': manifest('argoproj.io/v1alpha1', 'ApplicationSet', {
       spec: { template: { spec: { sources: [{ helm: { valuesObject: { egressIPs: [] } } }] } } },
@@ -109,6 +131,15 @@ describe('plan --fail-on', () => {
   it('fails a manifest that drops the selected label', async () => {
     const { code, text } = await gate([namespaceWith({ cost: 'a' })], cluster({ team: 'web' }));
     assert.equal(code, 2, text);
+  });
+
+  it('fails an Application that takes the selected label from its namespace', async () => {
+    const replacing = ['CreateNamespace=true', 'Replace=true'];
+    for (const file of [managing({ labels: { team: 'other' } }), managing({}, replacing)]) {
+      const { code, text } = await gate([file]);
+      assert.match(text, /^web +lose/m);
+      assert.equal(code, 2, text);
+    }
   });
 
   it('fails the loss of the only router of hand-written BGP, and of no other node', async () => {

@@ -1,26 +1,22 @@
-/** On a real API server, `plan -f` knows what kubectl, a server-side apply and Helm remove. */
+/** On a real API server, `plan -f` knows what each tool removes from its objects. */
 import assert from 'node:assert/strict';
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { openLog } from '../../../adapters/nats/connect.ts';
 import type { NatsLog } from '../../../adapters/nats/log.ts';
 import { liveReader, type ReadLive } from '../../../cli/plan/live.ts';
 import { plan } from '../../../cli/plan/plan.ts';
-import { DUMP_ADVICE } from '../../../cli/shared/direct/advice.ts';
 import { readLatest } from '../../../cli/shared/read.ts';
-import { LAST_APPLIED } from '../../../core/annotations.ts';
 import type { StoredEvent } from '../../../core/events/event.ts';
 import { type BgpSystem, openBgpSystem } from '../../../dev/cluster/bgp-system.ts';
 import { egressIPs } from '../../../dev/cluster/objects.ts';
 import { pathOf } from '../../../dev/controlplane/api.ts';
-import { helms, run } from '../../../dev/controlplane/helm.ts';
-import { findTools, toolAtHand } from '../../../dev/controlplane/tools.ts';
+import { toolAtHand } from '../../../dev/controlplane/tools.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
-import { ask } from '../../cli/direct/ask.ts';
 import { logOf, screenAt } from '../../cli/stage.ts';
 import type { Manifest } from '../advice/site.ts';
+import { type Apply, appliersOn } from './appliers.ts';
 import { alphaObjects, betaObjects, type Drop, egressObjects } from './dropped-fields.ts';
+import { installFlux } from './flux.ts';
 import { namespaceObject, tenantEgressIP } from './tenants.ts';
 
 const { signal } = new AbortController();
@@ -28,42 +24,10 @@ const waiting = { withinMs: 60_000, everyMs: 100 };
 
 let system: BgpSystem;
 let log: NatsLog;
-let kubectlPath: string;
 
-function written(name: string, objects: readonly Manifest[]) {
-  const path = join(system.plane.folder, name);
-  writeFileSync(path, objects.map((one) => `---\n${JSON.stringify(one)}\n`).join(''));
-  return path;
-}
-
-async function kubectl(...words: string[]) {
-  const { kubeconfig, folder } = system.plane;
-  const common = ['--kubeconfig', kubeconfig, '--cache-dir', join(folder, 'cache')];
-  const { status, out, err } = await run(kubectlPath, [...common, ...words]);
-  assert.equal(status, 0, err);
-  return out;
-}
-
-type Apply = (objects: readonly Manifest[], release: string) => Promise<unknown>;
-
-const withKubectl =
-  (...flags: string[]): Apply =>
-  (objects) =>
-    kubectl('apply', '--validate=false', ...flags, '-f', written('applied.yaml', objects));
-
-/** Helm 3 patches, and Helm 4 applies on the server. */
-const withHelm =
-  (name: string): Apply =>
-  async (objects, release) => {
-    const helm = (await helms()).find((one) => one.name === name) ?? assert.fail(name);
-    const { folder, kubeconfig } = system.plane;
-    mkdirSync(join(folder, 'chart/templates'), { recursive: true });
-    written('chart/Chart.yaml', [{ apiVersion: 'v2', name: 'tenant', version: '1.0.0' }]);
-    written('chart/templates/objects.yaml', objects);
-    const words = ['upgrade', '--install', release, join(folder, 'chart')];
-    const { status, err } = await helm.run(words, { KUBECONFIG: kubeconfig });
-    assert.equal(status, 0, err);
-  };
+const { written, withKubectl, withHelm, byHand, withFlux, plansWithoutLog } = appliersOn(
+  () => system.plane,
+);
 
 const tools: Record<string, Apply> = {
   kubectl: withKubectl(),
@@ -86,9 +50,10 @@ const planWithCluster = (events: readonly StoredEvent[], objects: Manifest[]) =>
 /** The plan for the objects exactly as the API server has them now: nothing is merged. */
 async function planOfStored(events: readonly StoredEvent[], objects: Manifest[]) {
   const stored: Manifest[] = await Promise.all(objects.map((one) => system.api.get(pathOf(one))));
+  const managedFields = [{ manager: 'test', fieldsV1: { 'f:metadata': {} } }];
   const empty = stored.map(({ kind, metadata: { namespace, name, uid } }) => {
     const key = [kind, namespace, name].filter(Boolean).join('/');
-    return [key, { metadata: { uid, annotations: { [LAST_APPLIED]: '{}' } } }] as const;
+    return [key, { metadata: { uid, managedFields } }] as const;
   });
   return planOn(events, stored, async () => new Map(empty));
 }
@@ -114,16 +79,6 @@ async function placements(): Promise<Map<string, string>> {
   const all = items.flatMap((one: Manifest) => one.status?.items ?? []);
   const placed = all.filter(({ node }: Manifest) => node);
   return new Map(placed.map(({ egressIP, node }: Manifest) => [egressIP, node]));
-}
-
-/** What the command says with `--direct`, and with the dump that it asks for. */
-async function plansWithoutLog(objects: Manifest[]) {
-  const dump = join(system.plane.folder, 'dump.yaml');
-  writeFileSync(dump, await kubectl(...(DUMP_ADVICE.split('kubectl ')[1] ?? '').split(' ')));
-  const words = ['plan', '-o', 'json', '-f', written('planned.yaml', objects)];
-  const direct = ['--direct', '--kubeconfig', system.plane.kubeconfig];
-  const answers = [await ask([...words, ...direct]), await ask([...words, '--from', dump])];
-  return answers.map(({ code, out, err }) => ({ code, ...JSON.parse(out || assert.fail(err)) }));
 }
 
 const outcomeOf = ({ code, addresses, namespaces }: Manifest) => ({ code, addresses, namespaces });
@@ -172,7 +127,6 @@ async function remove(objects: Manifest[]) {
 describe('plan -f and the tool that applies the file', function () {
   this.timeout(180_000);
   before(async () => {
-    kubectlPath = (await findTools(['kubectl'])).get('kubectl') ?? '';
     const env = { SLUICE_TAKE_OVER: 'confirmed', SLUICE_CLAIMS: 'on' };
     system = await openBgpSystem({ env, frr: { connectMs: 50, pollMs: 100 } });
     log = await openLog({ servers: [system.plane.natsUrl], name: 'test' });
@@ -182,7 +136,7 @@ describe('plan -f and the tool that applies the file', function () {
     await system?.stop();
   });
 
-  for (const [index, [tool, apply]] of Object.entries(tools).entries()) {
+  function itAgreesWith(tool: string, apply: Apply, index: number): void {
     it(`agree about nodes, namespaces, EgressIPs, ranges and claims: ${tool}`, async () => {
       const objectsWithout = (dropped: readonly Drop[]) => egressObjects(index + 1, dropped);
       const release = (objects: Manifest[]) => apply(objects, `egress-${index}`);
@@ -221,7 +175,9 @@ describe('plan -f and the tool that applies the file', function () {
       });
   }
 
-  const byHand: Apply = (objects) => kubectl('create', '-f', written('created.yaml', objects));
+  for (const [index, [tool, apply]] of Object.entries(tools).entries())
+    itAgreesWith(tool, apply, index);
+
   const adopting: Apply = async (objects, release) => {
     const annotations = {
       'meta.helm.sh/release-name': release,
@@ -231,14 +187,13 @@ describe('plan -f and the tool that applies the file', function () {
     await system.api.patch(pathOf(objects[0]), { metadata });
     await withHelm('Helm 3')(objects, release);
   };
-  const asFlux = withKubectl('--server-side', '--field-manager=kustomize-controller');
   const moves: Record<string, readonly [first: Apply, next: Apply, drop?: Apply]> = {
     'from kubectl to the server side': [withKubectl(), withKubectl('--server-side')],
     'from the server side to kubectl': [withKubectl('--server-side'), withKubectl()],
     'from kubectl to Helm': [withKubectl(), adopting, withHelm('Helm 3')],
     'from a hand to Helm': [byHand, adopting, withHelm('Helm 3')],
     'from a hand to kubectl': [byHand, async () => {}, withKubectl()],
-    'from a hand to Flux': [byHand, async () => {}, asFlux],
+    'from a hand to Flux': [byHand, () => installFlux(system.plane), withFlux],
   };
   for (const [index, [move, [first, next, drop = next]]] of Object.entries(moves).entries())
     it(`agree about a namespace that has moved ${move}`, async () => {
@@ -255,6 +210,15 @@ describe('plan -f and the tool that applies the file', function () {
       const { labels } = (await system.api.get(pathOf(after[0]))).metadata;
       assert.equal(code, labels.tenant === name ? 0 : 2);
     });
+
+  /** Flux applies no status, so the nodes become Ready as by their kubelets. */
+  const withFluxAndKubelets: Apply = async (objects, release) => {
+    await withFlux(objects, release);
+    for (const node of objects.filter(({ kind }) => kind === 'Node'))
+      await system.api.patch(`${pathOf(node)}/status`, { status: node.status });
+  };
+  // This comes after the moves, because most of them need a cluster without Flux.
+  itAgreesWith('Flux', withFluxAndKubelets, Object.keys(tools).length);
 
   it('agree about objects on the second page of a long list', async () => {
     const names = Array.from({ length: 520 }, (_, at) => `z-${String(at).padStart(3, '0')}`);
