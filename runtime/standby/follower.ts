@@ -10,6 +10,8 @@ import type { Service } from '../../core/service.ts';
 const CHECK_MS = 50;
 /** After so many checks without a new event, the end of a stream is given up. */
 const MOST_CHECKS = 60;
+/** A new subscription can stall when events are purged that it has yet to deliver. */
+const STALLED_MS: number = 10_000;
 
 interface FollowedStream {
   /** By subject, in the order of their sequences. */
@@ -18,21 +20,30 @@ interface FollowedStream {
   isRead: boolean;
 }
 
-type FollowedLog = Pick<NatsLog, 'subscribe' | 'endOf'>;
+export type FollowedLog = Pick<NatsLog, 'subscribe' | 'endOf'>;
+
+function keyOf({ event }: StoredEvent): string {
+  const { kind, name } = topicOf(event);
+  return `${kind}/${name}`;
+}
 
 export class Follower {
   readonly #log: FollowedLog;
+  readonly #ignores: Service<never, never, never>['ignores'];
   readonly #streams = new Map<ServiceName, FollowedStream>();
   readonly #stop = new AbortController();
   readonly #batches: AsyncIterator<EventBatch>;
   #next: Promise<IteratorResult<EventBatch>>;
   #isHandedOver = false;
+  /** How many of its subjects the last whole reading of the log has shown. */
+  #confirmedSubjects: number | undefined;
 
   constructor(
     log: FollowedLog,
     { subscribes, ignores }: Pick<Service<never, never, never>, 'subscribes' | 'ignores'>,
   ) {
     this.#log = log;
+    this.#ignores = ignores;
     for (const stream of subscribes)
       this.#streams.set(stream, { latest: new Map(), last: 0, isRead: false });
     this.#batches = log.subscribe(subscribes, this.#stop.signal, ignores)[Symbol.asyncIterator]();
@@ -44,12 +55,23 @@ export class Follower {
     return this.#streams.values().every(({ isRead }) => isRead);
   }
 
+  /** How many subjects it has gained since it has read the whole log. */
+  get newSubjects(): number {
+    return this.#subjects - (this.#confirmedSubjects ?? this.#subjects);
+  }
+
+  get #subjects(): number {
+    return this.#streams.values().reduce((sum, { latest }) => sum + latest.size, 0);
+  }
+
   /** Runs until `handOver` or `close`. @throws StaleWriter when a stream was replaced. */
-  async run(): Promise<void> {
+  async run(onBatch?: () => void): Promise<void> {
     for (; ; this.#next = this.#batches.next()) {
       const next = await this.#next;
       if (next.done === true || this.#isHandedOver) return;
       this.#keep(next.value);
+      if (this.isRead) this.#confirmedSubjects ??= this.#subjects;
+      onBatch?.();
     }
   }
 
@@ -57,12 +79,60 @@ export class Follower {
     const followed = this.#streams.get(stream);
     if (followed === undefined) return;
     for (const stored of events) {
-      const { kind, name } = topicOf(stored.event);
-      followed.latest.delete(`${kind}/${name}`);
-      followed.latest.set(`${kind}/${name}`, stored);
+      const key = keyOf(stored);
+      followed.latest.delete(key);
+      followed.latest.set(key, stored);
     }
     followed.last = last ?? events.at(-1)?.sequence ?? followed.last;
     followed.isRead ||= pending === 0;
+  }
+
+  /**
+   * NATS reports no purge to a subscriber, so this reads each stream a second time, and drops the
+   * subjects that it lacks. Returns their number. If a reading fails, `newSubjects` stays high.
+   */
+  async forgetPurged(signal: AbortSignal): Promise<number> {
+    const before = this.#subjects;
+    let forgotten = 0;
+    for (const [stream, { latest }] of this.#streams) {
+      const known = new Map(latest);
+      const kept = await this.#subjectsOnLog(stream, signal);
+      if (kept === undefined) return forgotten;
+      for (const [key, stored] of known) {
+        // A purged subject may have got a new event since the second reading ended.
+        if (kept.has(key) || latest.get(key) !== stored) continue;
+        latest.delete(key);
+        forgotten++;
+      }
+    }
+    // What has come meanwhile still counts as new.
+    this.#confirmedSubjects = before - forgotten;
+    return forgotten;
+  }
+
+  /** Undefined when `signal` aborts, or the subscription stalls. */
+  async #subjectsOnLog(
+    stream: ServiceName,
+    signal: AbortSignal,
+  ): Promise<ReadonlySet<string> | undefined> {
+    const stalled = new AbortController();
+    const within = AbortSignal.any([signal, stalled.signal]);
+    const batches = this.#log.subscribe([stream], within, this.#ignores);
+    const timer = setTimeout(() => stalled.abort(), STALLED_MS);
+    const keys = new Set<string>();
+    let end: number | undefined;
+    try {
+      for await (const { events, pending, last } of batches) {
+        timer.refresh();
+        for (const stored of events) keys.add(keyOf(stored));
+        // Only an end from after the start of the subscription is behind all of its subjects.
+        end ??= await this.#endOf(stream, within);
+        if (pending === 0 || (last ?? events.at(-1)?.sequence ?? 0) >= end) return keys;
+      }
+      return undefined;
+    } finally {
+      clearTimeout(timer);
+    }
   }
 
   /**
