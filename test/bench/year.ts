@@ -1,4 +1,4 @@
-/** Standbys through a year with 180,000 deleted nodes, then a restart, compared with a fresh log. */
+/** Standbys during a year with 180,000 deleted nodes, and a restart after it. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { openLog } from '../../adapters/nats/connect.ts';

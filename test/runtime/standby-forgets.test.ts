@@ -163,7 +163,7 @@ describe('a standby', () => {
     assert.equal(log.subscriptions, 1);
   });
 
-  it('stays warm while it reads the log again, and can take over with all that it knew', async () => {
+  it('stays warm while it reads again, and takes over with all that it knew', async () => {
     log.stall = new Promise(() => {});
     log.add(deletions('spot', MANY));
     await until('it reads again', () => log.subscriptions === 2);

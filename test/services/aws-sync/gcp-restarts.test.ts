@@ -152,7 +152,7 @@ describe('nested virtualization', function () {
     assert.deepEqual([bench.nested.length, bench.restarts, bench.peers], [2, 2, ours(1, 2)]);
   });
 
-  it('gives a node no peers while a restart that a killed aws-sync has sent may still arrive', async () => {
+  it('gives no peers while the restart that a killed aws-sync has sent may arrive', async () => {
     const bench = new Bench(1);
     bench.onCall = (moment, method) => {
       if (moment !== 'before' || method !== 'PUT') return;
@@ -168,7 +168,7 @@ describe('nested virtualization', function () {
     assert.deepEqual([bench.phase, bench.restarts, bench.peers], ['Ready', 0, ours(1)]);
   });
 
-  it('restarts a cordoned node only ten minutes after a call that may have made its peers', async () => {
+  it('restarts a node only ten minutes after a call that may have made its peers', async () => {
     const bench = new Bench(1);
     bench.gcp.alter(node, OLD);
     let askedMs = 0;
