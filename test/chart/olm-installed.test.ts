@@ -22,6 +22,15 @@ import { bundle, type Installed, namespace, openInstalled } from './installed.ts
 import { runningPods } from './kubelet.ts';
 import { clusterManager, createAll } from './platforms.ts';
 import { startService } from './pods.ts';
+import {
+  HELMS,
+  IN_A_SCRIPT,
+  IN_A_TERMINAL,
+  natsPods,
+  type NewCluster,
+  newCluster,
+  serveManagedOpenShift,
+} from './recipes.ts';
 
 // oxlint-disable-next-line no-explicit-any -- objects of any kind are read here
 type Any = any;
@@ -43,7 +52,7 @@ describe('the page on OLM', function () {
 
   async function shell(commands: string) {
     const script = commands.replaceAll('sluice-values.yaml', `'${valuesFile}'`);
-    const { status, out, err } = await run('bash', ['-eo', 'pipefail', '-c', script], {
+    const { status, out, err } = await run('bash', [...IN_A_SCRIPT, '-c', script], {
       cwd: repository,
       env,
     });
@@ -127,15 +136,11 @@ describe('the page on OLM', function () {
   const problems = async () => (await check()).filter(({ state }) => state === 'problem');
   const aboutConfigMaps = async () => (await check()).find((one) => one.check === 'ConfigMaps');
 
-  it('gives all that the pods mount or read, and a repetition changes no Secret', async () => {
+  it('gives all that the pods mount or read', async () => {
     await shell(documentedBlock(PAGE, 'cat > sluice-values.yaml'));
     const trial = 'nats: {replicas: 1}\nconfig: {SLUICE_PROBES: "off"}';
     await shell(`echo '${trial}' >> sluice-values.yaml`);
-    const secrets = () => shell('kubectl -n sluice get secrets -o jsonpath="{.items[*].data}"');
     await shell(documentedBlock(PAGE, 'helm template'));
-    const before = await secrets();
-    await shell(documentedBlock(PAGE, 'helm template'));
-    assert.equal(await secrets(), before);
     await system.startNats();
     await playOlm();
     assert.deepEqual(await problems(), []);
@@ -171,7 +176,7 @@ describe('the page on OLM', function () {
     });
     await shell(documented(PAGE, '"SLUICE_TAKE_OVER": "never"'));
     await playOlm({ SLUICE_PROBES: 'off' });
-    await shell(`timeout 30 sh -c '${documented(PAGE, 'until nodes=')}'`);
+    await shell(`timeout 30 sh <<'EOF'\n${documented(PAGE, 'until nodes=')}\nEOF`);
     assert.ok(EGRESS_ASSIGNABLE in (await metadata()).labels);
 
     await system.stopComponents();
@@ -181,5 +186,62 @@ describe('the page on OLM', function () {
     await shell(`kubectl delete ${rights} -l olm.owner=sluice`);
     const policies = 'validatingadmissionpolicies,validatingadmissionpolicybindings';
     assert.doesNotMatch(await shell(`kubectl get ${rights},${policies} -o name`), /sluice/);
+  });
+});
+
+describe('the commands of the page on OLM', function () {
+  this.timeout(180_000);
+  let cluster: NewCluster | undefined;
+  afterEach(() => cluster?.plane.stop());
+
+  const platforms = [
+    { name: 'Kubernetes', pods: { user: 65532, toleratesControlPlane: true } },
+    {
+      name: "OpenShift's APIs",
+      prepare: serveManagedOpenShift,
+      pods: { user: undefined, toleratesControlPlane: false },
+    },
+  ];
+
+  for (const helm of HELMS)
+    for (const { name, prepare, pods } of platforms)
+      it(`install and change to pools with ${helm} on ${name}`, async function () {
+        cluster = await newCluster(this, helm);
+        const { api } = cluster.plane;
+        await prepare?.(api);
+        const values = `IMAGES=registry.example\n${documentedBlock(PAGE, 'cat > sluice-values')}`;
+        const create = documentedBlock(PAGE, 'helm template');
+        const secrets = async () => {
+          const { items } = await api.get(`/api/v1/namespaces/${namespace}/secrets`);
+          return new Map((items as Any[]).map(({ metadata, data }) => [metadata.name, data]));
+        };
+
+        await cluster.shell(values + create, IN_A_SCRIPT);
+        assert.deepEqual(await natsPods(api), pods);
+        const before = await secrets();
+        assert.ok(before.has('sluice-nats-watcher') && before.has('sluice-nats-ca'));
+
+        await cluster.shell(values.replace('way: assist', 'way: pools') + create, IN_A_TERMINAL);
+        const { data } = await api.get(`${CONFIG_MAPS}/sluice-config`);
+        assert.equal(data.SLUICE_TAKE_OVER, 'pools');
+        await cluster.shell('kubectl get mutatingadmissionpolicy sluice-keeps-status', IN_A_SCRIPT);
+        assert.deepEqual(await natsPods(api), pods);
+        assert.deepEqual(await secrets(), before);
+      });
+
+  it('wait for a label in the uninstall, also with very large Nodes', async function () {
+    cluster = await newCluster(this, 'Helm 3');
+    const { api } = cluster.plane;
+    const node = (name: string, annotations: Record<string, string>) =>
+      api.apply({ apiVersion: 'v1', kind: 'Node', metadata: { name, annotations } });
+    await node('worker-2', { large: 'line\n'.repeat(40_000) });
+    // The record goes only when the loop sleeps.
+    const sleep = `sleep() { kubectl annotate node worker-1 ${REMOVED_LABEL}-; }`;
+    for (const options of [IN_A_TERMINAL, IN_A_SCRIPT]) {
+      await node('worker-1', { [REMOVED_LABEL]: '', other: 'stays' });
+      await cluster.shell(`${sleep}\n${documented(PAGE, 'until nodes=')}`, options);
+      const { metadata } = await api.get(`${NODES}/worker-1`);
+      assert.deepEqual(metadata.annotations, { other: 'stays' }, `bash ${options.join(' ')}`);
+    }
   });
 });
