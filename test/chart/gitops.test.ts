@@ -4,12 +4,21 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { parseYaml } from '../../adapters/yaml.ts';
+import { EGRESS_ASSIGNABLE } from '../../core/annotations.ts';
 import { property } from '../../core/json.ts';
 import { type ControlPlane, startControlPlane } from '../../dev/controlplane/controlplane.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
 import { lacks } from '../lacks.ts';
 import { type Helm, helm3, run } from '../../dev/controlplane/helm.ts';
+import {
+  HELMS,
+  IN_A_SCRIPT,
+  natsPods,
+  type NewCluster,
+  newCluster,
+  serveManagedOpenShift,
+} from './recipes.ts';
 
 const page = readFileSync(join(repository, 'docs/install/gitops.md'), 'utf8');
 const blocks = [...page.matchAll(/^```(\w+)\n([\s\S]*?)^```/gm)];
@@ -33,9 +42,30 @@ describe('docs/install/gitops.md', function () {
   this.timeout(180_000);
 
   describe('for Argo CD', () => {
-    const { data } = parseYaml(block('yaml', 'resource.customizations')) as {
-      data: Readonly<Record<string, string>>;
-    };
+    const checksIn = (text: string) => (parseYaml(text) as { data: Record<string, string> }).data;
+    const usual = block('yaml', 'resource.customizations');
+
+    it('has no check of EgressIPs before a takeover, because they lack conditions', () => {
+      assert.doesNotMatch(Object.keys(checksIn(usual)).join(' '), /k8s\.ovn\.org_EgressIP/);
+    });
+
+    it('keeps your objects when the application is removed', () => {
+      const annotations = property(
+        parseYaml(block('yaml', 'sync-wave')),
+        'metadata',
+        'annotations',
+      );
+      const options = String(property(annotations, 'argocd.argoproj.io/sync-options'));
+      assert.ok(options.split(',').includes('Delete=false'), options);
+    });
+
+    it('ignores the label that assist removes, also in a sync', () => {
+      const pointer = `/metadata/labels/${EGRESS_ASSIGNABLE.replace('/', '~1')}`;
+      assert.deepEqual(property(parseYaml(block('yaml', 'ignoreDifferences')), 'spec'), {
+        ignoreDifferences: [{ kind: 'Node', jsonPointers: [pointer] }],
+        syncPolicy: { syncOptions: ['RespectIgnoreDifferences=true'] },
+      });
+    });
 
     const ready = (status: string, reason: string, generation = 1): object => ({
       metadata: { generation },
@@ -64,12 +94,40 @@ describe('docs/install/gitops.md', function () {
       ['sluice.dev_EgressIPRange', ready('False', 'Overlaps'), 'Degraded'],
     ] as const)
       it(`calls ${kind} ${expected} with ${JSON.stringify(object)}`, function () {
-        const check = data[`resource.customizations.health.${kind}`];
+        const afterTakeover = checksIn(usual + block('yaml', 'k8s.ovn.org_EgressIP'));
+        const check = afterTakeover[`resource.customizations.health.${kind}`];
         const call = `print(health(${lua(object)}).status)`;
         const script = `local function health(obj) ${check} end ${call}`;
         const { error, stdout, stderr } = spawnSync('lua5.4', ['-e', script], { encoding: 'utf8' });
         if (error !== undefined) return lacks(this, 'lua5.4 is not installed');
         assert.equal(stdout.trim(), expected, stderr);
+      });
+  });
+
+  describe('for Flux', () => {
+    const usual = () => property(parseYaml(block('yaml', 'healthCheckExprs')), 'spec');
+
+    it('has no expression for EgressIPs before a takeover, because they lack conditions', () => {
+      const expressions = property(usual(), 'healthCheckExprs') as { kind: string }[];
+      assert.ok(expressions.every(({ kind }) => kind !== 'EgressIP'));
+    });
+
+    it('keeps your objects when the Kustomization is removed', () => {
+      assert.equal(property(usual(), 'deletionPolicy'), 'Orphan');
+    });
+  });
+
+  describe('for helm template and kubectl', () => {
+    let cluster: NewCluster | undefined;
+    afterEach(() => cluster?.plane.stop());
+
+    for (const helm of HELMS)
+      it(`recognises OpenShift's APIs with ${helm}`, async function () {
+        cluster = await newCluster(this, helm);
+        const { api } = cluster.plane;
+        await serveManagedOpenShift(api);
+        await cluster.shell(block('sh', 'kubectl create') + block('sh', '--no-hooks'), IN_A_SCRIPT);
+        assert.deepEqual(await natsPods(api), { user: undefined, toleratesControlPlane: false });
       });
   });
 
@@ -82,7 +140,7 @@ describe('docs/install/gitops.md', function () {
     });
     after(() => plane?.stop());
 
-    it('creates the Secrets once, and the chart then renders the same each time', async () => {
+    it('creates the Secrets once, for each sync of an Application of any name', async () => {
       const { kubeconfig: KUBECONFIG } = plane;
       const tools = await findTools(['helm', 'kubectl']);
       const folders = [...tools.values()].map((tool) => dirname(tool));
@@ -93,10 +151,12 @@ describe('docs/install/gitops.md', function () {
       const again = create.map((text) => text.replace('kubectl create namespace sluice', ''));
       assert.notEqual((await run('sh', again, { env, cwd: repository })).status, 0);
       const { spec } = parseYaml(block('yaml', 'kind: Application')) as {
-        spec: { source: { helm: { valuesObject: Record<string, unknown> } } };
+        spec: { source: { helm: { releaseName?: string; valuesObject: Record<string, unknown> } } };
       };
-      const { nats, image } = spec.source.helm.valuesObject;
-      const render = () => helm.template({ nats, image });
+      // Argo CD names the release after the Application, unless that has `releaseName`.
+      const { releaseName = 'prod-sluice', valuesObject } = spec.source.helm;
+      const { nats, image } = valuesObject;
+      const render = () => helm.template({ nats, image }, releaseName);
       const [first, second] = [await render(), await render()];
       assert.equal(first.status, 0, first.err);
       assert.equal(first.out, second.out);
@@ -135,7 +195,8 @@ describe('docs/install/gitops.md', function () {
     });
 
     it('has expressions for Flux that the API server can read', async () => {
-      const { spec } = parseYaml(block('yaml', 'healthCheckExprs')) as {
+      const afterTakeover = block('yaml', 'healthCheckExprs') + block('yaml', 'kind: EgressIP\n');
+      const { spec } = parseYaml(afterTakeover) as {
         spec: { healthCheckExprs: readonly Readonly<Record<string, string>>[] };
       };
       // In an admission policy the same CEL reads the fields of `object`.
