@@ -1,6 +1,6 @@
 apiVersion: v2
 name: sluice
-description: The egress control plane of an OVN-Kubernetes cluster, decided on an event log
+description: Egress IPs and BGP routing for OVN-Kubernetes, decided on an event log
 type: application
 version: 0.11.0
 appVersion: 0.11.0
