@@ -208,7 +208,11 @@ export class Reader {
 
   /** A status of the server: a heartbeat, an expired pull, or the end of the consumer. */
   #handleStatus({ status, header }: Delivery): void {
-    if (status === 100) return void (this.#failures = 0);
+    if (status === 100) {
+      this.#failures = 0;
+      // An idle consumer has nothing left. NATS does not report that the rest has been purged.
+      return this.#hasCaughtUp ? undefined : this.#restart();
+    }
     const unused = Number(header('Nats-Pending-Messages'));
     if (status === 503 || status === 409 || unused === 0) return this.#restart();
     this.#pulls?.settle(unused);

@@ -10,8 +10,6 @@ import type { Service } from '../../core/service.ts';
 const CHECK_MS = 50;
 /** After so many checks without a new event, the end of a stream is given up. */
 const MOST_CHECKS = 60;
-/** A new subscription can stall when events are purged that it has yet to deliver. */
-const STALLED_MS: number = 10_000;
 
 interface FollowedStream {
   /** By subject, in the order of their sequences. */
@@ -110,29 +108,21 @@ export class Follower {
     return forgotten;
   }
 
-  /** Undefined when `signal` aborts, or the subscription stalls. */
+  /** Undefined when `signal` aborts. */
   async #subjectsOnLog(
     stream: ServiceName,
     signal: AbortSignal,
   ): Promise<ReadonlySet<string> | undefined> {
-    const stalled = new AbortController();
-    const within = AbortSignal.any([signal, stalled.signal]);
-    const batches = this.#log.subscribe([stream], within, this.#ignores);
-    const timer = setTimeout(() => stalled.abort(), STALLED_MS);
+    const batches = this.#log.subscribe([stream], signal, this.#ignores);
     const keys = new Set<string>();
     let end: number | undefined;
-    try {
-      for await (const { events, pending, last } of batches) {
-        timer.refresh();
-        for (const stored of events) keys.add(keyOf(stored));
-        // Only an end from after the start of the subscription is behind all of its subjects.
-        end ??= await this.#endOf(stream, within);
-        if (pending === 0 || (last ?? events.at(-1)?.sequence ?? 0) >= end) return keys;
-      }
-      return undefined;
-    } finally {
-      clearTimeout(timer);
+    for await (const { events, pending, last } of batches) {
+      for (const stored of events) keys.add(keyOf(stored));
+      // Only an end from after the start of the subscription is behind all of its subjects.
+      end ??= await this.#endOf(stream, signal);
+      if (pending === 0 || (last ?? events.at(-1)?.sequence ?? 0) >= end) return keys;
     }
+    return undefined;
   }
 
   /**

@@ -1,7 +1,6 @@
 /** A standby forgets the subjects that have left the log, and a leader does nothing for that. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mock } from 'node:test';
 import { setImmediate as breathe } from 'node:timers/promises';
 import { openClock } from '../../adapters/clock.ts';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
@@ -138,21 +137,6 @@ describe('a standby', () => {
     log.pending = 1;
     log.add(deletions('spot', MANY));
     await until('it has forgotten', () => !knows('old'));
-  });
-
-  it('begins a reading again that has stalled, and drops nothing for it', async () => {
-    mock.timers.enable({ apis: ['setTimeout'] });
-    try {
-      log.stall = new Promise(() => {});
-      log.add(deletions('spot', MANY));
-      await breathe();
-      log.stall = undefined;
-      mock.timers.tick(10_000);
-    } finally {
-      mock.timers.reset();
-    }
-    await until('it has forgotten', () => !knows('old'));
-    assert.deepEqual([standby.stateOfLog().names.size, log.subscriptions], [MANY + 1, 3]);
   });
 
   it('reads nothing again for a few subjects, nor for many events of the same ones', async () => {

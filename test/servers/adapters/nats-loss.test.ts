@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { setImmediate as breathe } from 'node:timers/promises';
 import { openLog } from '../../../adapters/nats/connect.ts';
 import type { NatsLog } from '../../../adapters/nats/log.ts';
+import { topicOf } from '../../../core/events/subject.ts';
 import { StaleWriter } from '../../../core/ports.ts';
 import { ask, stateOf } from '../../../dev/controlplane/nats-by-hand.ts';
 import { type NatsServer, startNatsServer } from '../../adapters/nats-server.ts';
@@ -35,6 +36,23 @@ describe('the event log, when NATS loses it,', function () {
     await ask(server.url, '$JS.API.STREAM.DELETE.SLUICE_WATCHER');
     assert.ok((await ended) instanceof StaleWriter);
   });
+
+  for (const kept of [0, 10])
+    it(`reads to its end when all but ${kept} events are purged during the reading`, async () => {
+      const events = Array.from({ length: 5_000 }, (_, index) => gone(`spot-${index}`));
+      await log.append('watcher', events, 0, forever);
+      const names: string[] = [];
+      let isRead = false;
+      for await (const batch of log.subscribe(['watcher'], AbortSignal.timeout(20_000))) {
+        if (names.length === 0)
+          await ask(server.url, `$JS.API.STREAM.PURGE.${stream}`, { seq: 5_001 - kept });
+        names.push(...batch.events.map(({ event }) => topicOf(event).name));
+        isRead = batch.pending === 0;
+        if (isRead) break;
+      }
+      assert.ok(isRead, `it still waits after ${names.length} events`);
+      assert.equal(names.filter((name) => /^spot-499\d$/.test(name)).length, kept);
+    });
 
   it('reports a stream that was replaced while the server was down', async () => {
     await log.append('watcher', [gone('a')], 0, forever);
