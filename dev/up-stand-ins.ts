@@ -4,6 +4,7 @@ import { networkOperator } from './cluster/bgp-objects.ts';
 import type { ControlPlane } from './controlplane/controlplane.ts';
 import { ClusterManager } from './emulators/built-in-controller.ts';
 import { type Accepts, openFrrDaemonSet } from './emulators/frrk8s/daemon-set.ts';
+import { openNamespaceController } from './emulators/namespace-controller.ts';
 import { NetworkOperator } from './emulators/network-operator.ts';
 import { openOvnk } from './emulators/ovnk/ovnk.ts';
 import { hasBuiltIn, type Settings } from './up-settings.ts';
@@ -20,6 +21,7 @@ export async function startStandIns(
   started: Started,
   accepts: Accepts,
 ): Promise<void> {
+  started.push(await openNamespaceController(plane));
   if (hasBuiltIn(settings.way)) await startBuiltIn(plane, settings, started);
   if (settings.play.length > 0) await plane.api.apply(networkOperator);
   if (settings.play.includes('frr-k8s')) started.push(await openFrrDaemonSet(plane, accepts));

@@ -1,11 +1,12 @@
-/** frr-k8s as it is installed: the webhook, and a Ready pod on each node that exists or joins. */
+/** frr-k8s as it is installed: the webhook, and a Ready pod on each node. A deleted pod returns. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { listOf, property, textOf } from '../../../core/json.ts';
 import { NODES } from '../../../core/kinds.ts';
+import { isDeleting } from '../../../core/kube-object.ts';
 import { Watched } from '../../cluster/watched.ts';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
 import { openFrr } from './daemon.ts';
-import { frrDaemonSet, frrNamespace } from './objects.ts';
+import { frrDaemonSet, frrNamespace, frrPods } from './objects.ts';
 import type { Session } from './rules.ts';
 import { openWebhook } from './webhook.ts';
 
@@ -30,7 +31,16 @@ export async function openFrrDaemonSet(
   const frr = await openFrr(plane, { answers, pollMs: 1_000, daemonSetUid: metadata.uid });
   const webhook = await openWebhook(plane.api);
   const withPod = new Set<string>();
+  const pods = await new Watched(plane, frrPods).start();
+  const replaced = new Set<string>();
   const update = async (): Promise<void> => {
+    for (const pod of [...pods.objects.values()]) {
+      if (!isDeleting(pod.metadata) || replaced.has(pod.metadata.uid)) continue;
+      const node = textOf(property(pod, 'spec', 'nodeName'));
+      await frr.removePod(node);
+      replaced.add(pod.metadata.uid);
+      withPod.delete(node);
+    }
     for (const node of new Set(nodes.objects.keys()).difference(withPod)) {
       await frr.pod(node);
       withPod.add(node);
@@ -53,6 +63,7 @@ export async function openFrrDaemonSet(
     stop: async () => {
       stopped.abort();
       nodes.stop();
+      pods.stop();
       await ended;
       await frr.stop();
       await webhook.down();

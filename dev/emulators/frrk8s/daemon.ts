@@ -55,6 +55,9 @@ export async function openFrr(plane: ControlPlane, options: FrrOptions = {}): Pr
 /** A BGPSessionState. */
 interface Reported {
   readonly name: string;
+  readonly node: string;
+  /** It goes with this pod, also if the next one has the same session. */
+  readonly podUid: string | undefined;
   /** As JSON; '' = it has none yet. */
   status: string;
 }
@@ -147,8 +150,8 @@ class Frr implements FrrDouble {
 
   async #update(): Promise<void> {
     const reports = this.#reports();
-    for (const [key, { name }] of this.#reported) {
-      if (reports.has(key)) continue;
+    for (const [key, { name, node, podUid }] of this.#reported) {
+      if (reports.has(key) && this.#pods.get(node)?.uid === podUid) continue;
       await this.#plane.api.call('DELETE', `${sessionStates}/${name}`);
       this.#reported.delete(key);
     }
@@ -156,7 +159,12 @@ class Frr implements FrrDouble {
       const known = this.#reported.get(key);
       // A new object gets its status in the next pass.
       if (known !== undefined) await this.#write(known, report);
-      else this.#reported.set(key, { name: await this.#create(report.session), status: '' });
+      else {
+        const { node } = report.session;
+        const podUid = this.#pods.get(node)?.uid;
+        const name = await this.#create(report.session);
+        this.#reported.set(key, { name, node, podUid, status: '' });
+      }
     }
   }
 
