@@ -11,12 +11,13 @@ PAGE := cli/ui/gen/page.js
 # Passes variables of the command line to the programs unchanged, `$` included.
 SETTINGS := RUN BEFORE PROBES PROBE_PORT CRD KEEP VERBOSE FRR FRR_ROOT OVN FILE MODE PLATFORM_TYPE AWS SECONDS \
 	SCENARIO PLAN MUTANT KIND SAMPLE WEBHOOK BUILDER NODE_IMAGE PLATFORMS IMAGE PART CLOUD AWS_TOPOLOGY AWS_PORT \
-	WAY PLAY OVNKUBE OVN_RELEASE PINNED AGAIN BASE PAIRS PUBLISH_TO TAG
+	WAY PLAY OVNKUBE OVN_RELEASE PINNED AGAIN BASE PAIRS PUBLISH_TO TAG PROFILE CONTEXT TIMEOUT RESULTS
 $(foreach name,$(SETTINGS),$(eval override export $(name) := $$(value $(name))))
 
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
-.PHONY: format coverage generate test-scheduled test-hosted test-compatibility help demo test test-all test-shipped test-more test-long quick contract e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack shapes idle pictures docs chart dist publish image proto deps node rest bundle
+TARGETS := format coverage generate test-scheduled test-hosted test-compatibility help demo test test-all test-shipped test-more test-long quick contract e2e clouds check up tools vectors bench simulate sieve model mutants museum fuzz chaos attack shapes idle pictures docs chart dist publish image proto deps node rest bundle test-e2e test-e2e-aws
+.PHONY: $(TARGETS)
 
 ##@ Every day
 
@@ -101,6 +102,25 @@ shapes: proto ## the calls to Azure and Google Cloud, compared with the clouds' 
 
 vectors: proto ## test vectors: FILE=test/vectors/egressip.json
 	@$(NODE) test/vectors/run.ts "$${FILE:-test/vectors/egressip.json}"
+
+##@ On the cluster of your kubeconfig
+
+test-e2e: proto ## tests an installed Sluice on a test cluster: make test-e2e PROFILE; CONTEXT= TIMEOUT= RESULTS=
+test-e2e-aws: proto ## the same with a profile for AWS, and with checks at EC2
+test-e2e test-e2e-aws:
+	@exec $(NODE) test/e2e/suite/main.ts $@ "$$PROFILE"
+
+# The word after these targets is their profile, which make must not build.
+ifneq ($(filter test-e2e test-e2e-aws,$(MAKECMDGOALS)),)
+PROFILE_WORDS := $(wordlist 2,$(words $(MAKECMDGOALS)),$(MAKECMDGOALS))
+ifneq ($(filter $(TARGETS),$(PROFILE_WORDS))$(word 2,$(PROFILE_WORDS)),)
+$(error test-e2e takes one profile and no other target. For a profile with spaces or a target's name, write PROFILE=)
+endif
+override export PROFILE := $(or $(PROFILE_WORDS),$(PROFILE))
+.PHONY: $(PROFILE_WORDS)
+$(PROFILE_WORDS):
+	@:
+endif
 
 ##@ Searches for bugs
 

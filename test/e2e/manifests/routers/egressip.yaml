@@ -1,0 +1,19 @@
+# This file is no Kubernetes object. Without it, egress IPs are not tested.
+
+# The suite may label and drain these nodes, two or more. In assist, list each node that has the egress label.
+nodes: [worker-1, worker-2, worker-3, worker-4]
+
+# These addresses must be free in the network of each of those nodes. Two scenarios need a second address.
+addresses: [203.0.113.200, "2001:db8:113::200"]
+
+# A server outside the cluster that answers with the source address, as for `sluice reach`; one for each family.
+# Without one, only the statuses are checked.
+# echo: [http://198.51.100.10:8080/clientip, "http://[2001:db8:51::10]:8080/clientip"]
+
+# The image of the pods that ask. It needs sh and curl.
+# image: registry.example/curl:8
+
+# With these commands the suite measures a failover. They run on your machine, with the node's name in $NODE.
+# power:
+#   stop: virsh destroy "$NODE"
+#   start: virsh start "$NODE"

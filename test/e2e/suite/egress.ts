@@ -1,0 +1,163 @@
+/** The scenarios of egress IPs in each way: the address, a drain, and the loss of a node. */
+import type { Report } from '../../../cli/reach/report.ts';
+import { WARM_UP_MS } from '../../../cli/reach/series.ts';
+import { canonicalAddress, familyOf } from '../../../core/address.ts';
+import { DRAIN, EGRESS_ASSIGNABLE, HOST_CIDRS } from '../../../core/annotations.ts';
+import { listOf, parseJson, textOf } from '../../../core/json.ts';
+import { crdOf, kinds } from '../../../core/kinds.ts';
+import type { KubeObject } from '../../../core/ports.ts';
+import { Addresses, NAMESPACE, POOL } from './addresses.ts';
+import { changeNode, recordOf, startNode, switchPower, untilNode } from './changes.ts';
+import { annotationsOf, isReady, labelsOf, nameOf } from './cluster.ts';
+import { echoFor, type Egress, EGRESS_FILE, type Refusal, wrong } from './profile.ts';
+import { leftOut, needs, type Part, type Scenario, type Site } from './scenario.ts';
+import { selectorScenarios } from './selectors.ts';
+
+const TITLE: string = 'egress IPs';
+const CRDS: string = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+
+/** It only reads. Throws Refusal if the profile does not fit the cluster. */
+export async function egressPart(site: Site): Promise<Part> {
+  const { egress } = site.profile;
+  const { way } = site.sluice;
+  if (egress === undefined) return leftOut(TITLE, `the profile has no ${EGRESS_FILE}`);
+  if (way.isShadow) return leftOut(TITLE, 'Sluice runs in shadow mode');
+  if (way.name === 'never') return leftOut(TITLE, 'Sluice runs only for BGP routing');
+  requireFit(site, egress);
+  const crd = await site.cluster.get(`${CRDS}/${crdOf(kinds.EgressIP)}`);
+  const addresses = new Addresses(
+    site,
+    egress,
+    JSON.stringify(crd ?? {}).includes('"egressNodeSelector"'),
+  );
+  const label = way.chooses === 'built-in' ? EGRESS_ASSIGNABLE : POOL;
+  const families = [...Map.groupBy(egress.addresses, familyOf).values()];
+  return {
+    title: TITLE,
+    actions: [
+      `create EgressIPs with ${egress.addresses.join(', ')}, and the namespace ${NAMESPACE}`,
+      `set the label ${label} on ${egress.nodes.join(', ')}, and move egress IPs off these nodes`,
+      ...egress.echo.map((url) => `start pods that ask ${new URL(url).origin}`),
+      ...(egress.power ? ["STOP one of these nodes with the profile's command, and start it"] : []),
+    ],
+    lasting: [],
+    scenarios: [
+      ...families.flatMap(([address = '']) => addressScenarios(site, egress, addresses, address)),
+      ...selectorScenarios(site, egress, addresses),
+      {
+        title: 'the address leaves a node that stops',
+        run: () => failOver(site, egress, addresses),
+      },
+    ],
+  };
+}
+
+function requireFit({ profile, nodes, sluice }: Site, egress: Egress): void {
+  const refusal = (field: string, problem: string): Refusal =>
+    wrong(profile, EGRESS_FILE, field, problem);
+  for (const name of egress.nodes) {
+    const node = nodes.find((one) => nameOf(one) === name);
+    if (node === undefined) throw refusal('nodes', `the cluster has no node ${name}`);
+    if (!isReady(node) && !recordOf(node)?.isStopped)
+      throw refusal('nodes', `${name} is not Ready`);
+    if (DRAIN in annotationsOf(node)) throw refusal('nodes', `${name} is drained`);
+  }
+  const others = nodes.filter((node) => !egress.nodes.includes(nameOf(node)));
+  const labelled = others.find((node) => EGRESS_ASSIGNABLE in labelsOf(node));
+  if (labelled !== undefined && sluice.way.chooses === 'built-in')
+    throw refusal('nodes', `add ${nameOf(labelled)}, or remove its label ${EGRESS_ASSIGNABLE}`);
+  for (const address of egress.addresses) {
+    const owner = nodes.find((node) => hostAddressesOf(node).includes(canonicalAddress(address)));
+    if (owner !== undefined) throw refusal('addresses', `${address} belongs to ${nameOf(owner)}`);
+  }
+}
+
+const hostAddressesOf = (node: KubeObject): readonly string[] =>
+  listOf(parseJson(annotationsOf(node)[HOST_CIDRS] ?? '')).map((cidr) =>
+    canonicalAddress(textOf(cidr).replace(/\/\d+$/, '')),
+  );
+
+/** Makes all nodes of the profile eligible, and returns the one that gets the address. */
+async function place({ nodes }: Egress, addresses: Addresses, address: string): Promise<string> {
+  await addresses.begin(nodes.map(() => 'a'));
+  await addresses.create('blue', address, 'a');
+  return addresses.untilOn('blue', nodes);
+}
+
+function addressScenarios(
+  { cluster }: Site,
+  egress: Egress,
+  addresses: Addresses,
+  address: string,
+): readonly Scenario[] {
+  const drain = async (host: string): Promise<void> => {
+    await changeNode(cluster, host, { annotations: { [DRAIN]: 'true' } });
+    await addresses.untilOn(
+      'blue',
+      egress.nodes.filter((node) => node !== host),
+    );
+  };
+  const family = `IPv${familyOf(address)}`;
+  return [
+    {
+      title: `an ${family} address gets a node, and leaves it in a drain`,
+      run: async () => drain(await place(egress, addresses, address)),
+    },
+    {
+      title: `the echo server sees the ${family} address, also after a drain`,
+      run: async () => {
+        addresses.requireEcho(address);
+        const host = await place(egress, addresses, address);
+        await addresses.assertSeen('blue');
+        await drain(host);
+        await addresses.assertSeen('blue');
+      },
+    },
+  ];
+}
+
+const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
+
+async function failOver({ cluster }: Site, egress: Egress, addresses: Addresses): Promise<string> {
+  const { power, nodes } = egress;
+  needs(power, 'the profile has no commands that stop and start a node');
+  const [first = ''] = egress.addresses;
+  const address = egress.addresses.find((one) => echoFor(egress, one)) ?? first;
+  const host = await place(egress, addresses, address);
+  const pod = echoFor(egress, address) ? addresses.ask('blue', '--duration=1h') : undefined;
+  let stopping: Promise<void> | undefined;
+  let moved = '';
+  try {
+    await pod?.hasSpoken;
+    // The probes of the other nodes and the rules of a new pod need a moment.
+    await addresses.staysOn('blue', host, WARM_UP_MS);
+    if (pod !== undefined) await addresses.assertSeen('blue');
+    const stoppedMs = performance.now();
+    stopping = switchPower(cluster, power, 'stop', host);
+    const moving = addresses.untilOn(
+      'blue',
+      nodes.filter((node) => node !== host),
+    );
+    const target = await Promise.race([moving, stopping.then(() => moving)]);
+    moved = `on ${target} ${seconds(performance.now() - stoppedMs)} after power.stop began`;
+    if (pod !== undefined) await addresses.assertSeen('blue');
+  } finally {
+    pod?.interrupt();
+    // A start must not overtake the stop.
+    await Promise.allSettled([stopping, pod?.ended]);
+  }
+  await stopping;
+  // Without this wait, the node would still look Ready right after its start.
+  await untilNode(cluster, host, false);
+  await startNode(cluster, power, host);
+  return pod === undefined ? moved : `${moved}; ${gapOf((await pod.ended).out)}`;
+}
+
+function gapOf(output: string): string {
+  const report = parseJson(output) as Report | undefined;
+  if (!report?.answered) throw new Error('Expected a pod that asks all the time, but found none');
+  const spans = report.incidents.map(({ time, ms }) => [Date.parse(time), Date.parse(time) + ms]);
+  if (spans.length === 0) return 'the echo server missed no request';
+  const times = spans.flat();
+  return `the echo server missed it for ${seconds(Math.max(...times) - Math.min(...times))}`;
+}
