@@ -62,6 +62,7 @@ const waiting: readonly string[] = [
   'servers/cli/{slow-link,tail-follow}.test.ts',
   'servers/cluster/{api-rollout,power-cut}.test.ts',
   'servers/clouds/{clouds,moves}.test.ts',
+  'servers/suite/{aws,failures}.test.ts',
 ];
 
 /** The tests at the top, and in the folders that mirror the source. They need no server. */
@@ -97,9 +98,10 @@ const longSearches: readonly string[] = [
 const features: readonly string[] = [
   'servers/cluster/{beside-assist,beside-pools,bgp-ready,cloud,direct,drain,first-write}.test.ts',
   'servers/{examples,guides,two-apis}.test.ts',
-  'servers/cluster/{plan-appliers,policies,power-cut,takeover,crds-*}.test.ts',
+  'servers/cluster/{plan-appliers,plan-removals,policies,power-cut,takeover,crds-*}.test.ts',
   'servers/cluster/{api-rollout,claims,claims-restore,nats,probes,replicas,shadow}.test.ts',
   'servers/advice/**',
+  'servers/suite/{aws,safety,ways}.test.ts',
   'servers/clouds/moves.test.ts',
   'servers/cli/{page,pools-webhook,slow-link,sluice,support-bundle-process,tail-follow}.test.ts',
 ];
@@ -114,7 +116,7 @@ const clientFaults: readonly string[] = [
 const withKubeletsOrLab: readonly string[] = ['e2e/**', 'real/{bgp,egress,rollouts}/**'];
 
 /** Upgrades from these repeat what those from the releases before and after them show. */
-const middleReleases: readonly string[] = ['dbc25c0', '7f9ff4d', '22a8335', '179860f'];
+const middleReleases: readonly string[] = ['dbc25c0', '7f9ff4d', '22a8335', '179860f', '8f238fc'];
 const otherReleases: RegExp = new RegExp(
   `^${middleReleases.map((commit) => `(?!.*${commit})`).join('')}`,
 );
@@ -128,7 +130,7 @@ const shipped: Plan = {
     '{real/bgp,real/ovsdb,compatibility,e2e}/**',
     'release/{image,notices,package,programs}.test.ts',
   ],
-  without: ['compatibility/alert-labels.test.ts'],
+  without: ['compatibility/alert-labels.test.ts', 'real/bgp/suite.test.ts'],
   titles: {
     'test/chart/upgrade.test.ts': otherReleases,
     'test/compatibility/claims.test.ts': otherReleases,
@@ -216,7 +218,7 @@ export const plans: Readonly<Record<string, Plan>> = {
   'test-long': {
     ...more,
     patterns: [...shipped.patterns, ...more.patterns],
-    without: [],
+    without: ['real/bgp/suite.test.ts'],
     titles: { ...shipped.titles, ...more.titles },
     after: ['test'],
   },
