@@ -6,11 +6,14 @@ import { listOf, property } from '../../../core/json.ts';
 import { kinds } from '../../../core/kinds.ts';
 import { conditionsOf, textsOf } from '../../../core/kube-object.ts';
 import type { KubeAnswer, KubeObject, KubeRequest } from '../../../core/ports.ts';
+import { printable } from '../../../core/sentences.ts';
 
 /** Each object that the suite makes has this label, and it deletes no others at its end. */
 export const OWN: string = 'e2e.sluice.dev/own';
 
 const POLL_MS: number = 500;
+/** A longer wait says what it waits for, once in each such time. */
+const QUIET_MS: number = 60_000;
 /** Ctrl-C cuts off no write, so the clean-up finds all that was made. */
 const never: AbortSignal = new AbortController().signal;
 
@@ -76,11 +79,15 @@ export class Cluster {
   /** Waits for a state. The API server may be away meanwhile, as when OpenShift restarts it. */
   async until(expected: string, look: Look, limit: 'short' | 'long' = 'short'): Promise<void> {
     const limitMs = this.limitsMs[limit];
+    let saidMs = performance.now();
     for (const endMs = performance.now() + limitMs; ; await this.pause(POLL_MS)) {
       const found = await look().catch((error: Error) => `an error: ${error.message}`);
       if (found === '') return;
-      if (performance.now() < endMs) continue;
-      throw new Error(`Expected ${expected} within ${limitMs / 1_000} s, but found ${found}`);
+      if (performance.now() >= endMs)
+        throw new Error(`Expected ${expected} within ${limitMs / 1_000} s, but found ${found}`);
+      if (performance.now() < saidMs + QUIET_MS) continue;
+      saidMs = performance.now();
+      process.stdout.write(`${printable(`Waiting for ${expected}; found ${found}`)}\n`);
     }
   }
 

@@ -153,8 +153,9 @@ async function test(
   const hasFailed = during.some(({ state }) => state === 'FAILED');
   if (own.length > 0 && !hasFailed) await collectBundle({ ...site, cluster: patient }, folder);
   const hasRun = own.length > 0 || during.some(({ state }) => state !== 'not run');
-  if (!hasRun) own.push(failureOf('runs a scenario', 'Expected at least one, but none could run'));
-  else if (cluster.signal.aborted) own.push(failureOf('runs to its end', 'it was interrupted'));
+  if (cluster.signal.aborted) own.push(failureOf('runs to its end', 'it was interrupted'));
+  else if (!hasRun)
+    own.push(failureOf('runs a scenario', 'Expected at least one, but none could run'));
   for (const outcome of own) say(lineOf(outcome));
   writeResult(folder, facts, [...during, ...own]);
   say(`\n${totalsOf([...during, ...own])}. The result is in ${folder}`);
