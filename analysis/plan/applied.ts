@@ -22,7 +22,7 @@ export type NextApply =
     }
   /** The file tells Flux to leave an existing object as it is. */
   | { readonly kind: 'Skipped' }
-  | { readonly kind: 'Unknown'; readonly reason: 'NoManagedFields' | 'HiddenByHelm' };
+  | { readonly kind: 'Unknown'; readonly why: 'NoManagedFields' | 'HiddenByHelm' };
 
 /** The CRDs declare these fields of a spec atomic, so each has its owner as a whole. */
 export const LABEL_SELECTORS: readonly string[] = [
@@ -50,9 +50,8 @@ export function nextApplyOf(live: unknown, file: unknown, hasFlux: boolean): Nex
   }
   const mayBeAdopted = hasFlux && !isReleased(live) && !isOfArgo(live, file, writers);
   const needsWriters = isForFlux || mayBeAdopted || isReleased(live) || !storedFileOf(live);
-  if (needsWriters && writers.length === 0) return { kind: 'Unknown', reason: 'NoManagedFields' };
-  if (isReleased(live) && hidesHelmFields(writers))
-    return { kind: 'Unknown', reason: 'HiddenByHelm' };
+  if (needsWriters && writers.length === 0) return { kind: 'Unknown', why: 'NoManagedFields' };
+  if (isReleased(live) && hidesHelmFields(writers)) return { kind: 'Unknown', why: 'HiddenByHelm' };
   if (isForFlux) return { kind: 'Known', applied: appliedByFlux(live, file, writers) };
   const applied = appliedSoFar(live, writers);
   if (!mayBeAdopted) return { kind: 'Known', applied };

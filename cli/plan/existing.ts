@@ -42,8 +42,8 @@ export function resultsOf(
   const next = nextApplyOf(live, one.object, hasFlux);
   if (next.kind === 'Skipped') return certain({ live, applied: byKubectl({}) });
   if (next.kind === 'Unknown') {
-    const isLeftOut = next.reason === 'NoManagedFields' && read.isListed;
-    return guessedResults(one, known, isLeftOut ? 'NotRead' : next.reason);
+    const isLeftOut = next.why === 'NoManagedFields' && read.isListed;
+    return guessedResults(one, known, isLeftOut ? 'NotRead' : next.why);
   }
   const expected = applyTo({ live, applied: next.applied }, one.object);
   if (next.ifAdopted === undefined) return certain(expected);
