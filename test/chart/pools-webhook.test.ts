@@ -29,6 +29,8 @@ import { secretOf } from './pods.ts';
 
 const WEB: string = `${egressIPs}/web`;
 const RECORD: string = `/api/v1/namespaces/${namespace}/configmaps/sluice-log`;
+/** A new API server refuses what a mutating policy matches until such a poll finds the schema. */
+const SCHEMA_POLL_MS: number = 5_000;
 
 describe('the chart in pools, before and after the cluster has the policy', function () {
   steps();
@@ -162,6 +164,10 @@ describe('the chart in pools, before and after the cluster has the policy', func
 
   it('changes to the policy in two upgrades, without a gap or a refusal', async () => {
     await system.plane.serveMutatingPolicy();
+    await eventually('the schema is published', { withinMs: MAX_WAIT_MS }, async () => {
+      return (await api.call('GET', '/openapi/v3/apis/k8s.ovn.org/v1')).status === 200;
+    });
+    await sleep(SCHEMA_POLL_MS + 1_000);
     await webhook.restore();
     await underWrites(async () => {
       assert.match(await upgrade({ 'poolsWebhook.enabled': false }), /next upgrade removes it/);
