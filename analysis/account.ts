@@ -8,7 +8,7 @@ import { must } from '../core/assert.ts';
 import type { Event } from '../core/events/event.ts';
 import type { Outcome } from '../core/events/outcome.ts';
 import { RETRY_MS } from '../core/events/write-failure.ts';
-import { moment } from '../core/sentences.ts';
+import { BUILT_IN, moment } from '../core/sentences.ts';
 import { isFine, type Standing, standingOf } from '../services/assigner/headroom/standing.ts';
 import type { EgressIPState } from '../services/assigner/state/entities.ts';
 import type { State } from '../services/assigner/state/state.ts';
@@ -20,6 +20,8 @@ export { isFine, isWritten } from '../services/assigner/headroom/standing.ts';
 export interface AddressStatus extends Standing {
   /** Sluice is in shadow mode and does not write this status. */
   readonly shadow: boolean;
+  /** The built-in controller writes this status, and Sluice only follows it. */
+  readonly isBuiltIn: boolean;
   readonly awaitsMark: boolean;
   /** Why the last write failed, or ''. */
   readonly failure: string;
@@ -62,6 +64,7 @@ export function statusesOf(
   const actual = nodesInStatus(egressIP);
   const common = {
     shadow: outcome?.shadow === true,
+    isBuiltIn: assigner.roles.chooses === 'built-in',
     awaitsMark: awaitsMark(egressIP),
     failure: outcome?.failure ?? '',
     retryAtMs: outcome?.retryAtMs ?? 0,
@@ -90,6 +93,7 @@ export const isOnlyAgainstCloud = (status: AddressStatus): boolean =>
 export function unwrittenReason(status: AddressStatus, nowMs: number): string {
   const { shadow, failure, retryAtMs } = status;
   if (shadow) return 'Sluice is in shadow mode and writes nothing';
+  if (status.isBuiltIn) return `${BUILT_IN} has not changed the status`;
   if (failure === '' && status.awaitsMark)
     return 'the EgressIP awaits its mark from the cluster manager';
   if (failure === '') return 'the status is not written yet';

@@ -28,6 +28,11 @@ describe('the owner of an address that another EgressIP requests', () => {
     });
   }
 
+  it('does not leave the other one waiting for a write of Sluice', async () => {
+    const { out } = await said(cluster('n2'), 'why reports');
+    assert.match(out, /still has n2: OVN-Kubernetes has not changed the status\./);
+  });
+
   it('has no problem with its other address', async () => {
     const { code, out } = await said(cluster('n2'), 'why billing 192.0.2.51');
     assert.equal(code, 3, out);
