@@ -8,7 +8,7 @@ import type { Change } from './api-server.ts';
 import * as plans from './plan.ts';
 import { simulate } from './simulate.ts';
 import type { Simulation } from './simulation.ts';
-import { readEgressIP } from './truth.ts';
+import { pastOf, readEgressIP } from './truth.ts';
 import { workloadSteps } from './workload.ts';
 
 /** Other faults lose events of the log, or let a status change twice while the watcher is away. */
@@ -17,14 +17,26 @@ function keptSteps({ shape, steps }: plans.Plan) {
   return steps.filter(({ kind }) => [...workloadSteps, ...faults].includes(kind));
 }
 
+/** The write for a removal from the spec can land after that edit has been undone. */
+const WRITE_MS = 1_000;
+
 /** An address that stays in its spec, and that the status no longer has on a node. */
-function departuresIn({ collection, type, before, object }: Change) {
+function departuresIn({ server, scheduler }: Simulation, change: Change) {
+  const { collection, type, before, object } = change;
   if (collection !== EGRESSIPS || type !== 'MODIFIED' || before === undefined) return [];
   const { name, wanted, items } = readEgressIP(object);
+  const past = pastOf(server.history, EGRESSIPS, name, scheduler.nowMs - WRITE_MS);
+  const versions = past.flatMap((was) => was.object ?? []).map(readEgressIP);
+  const wasRemoved = (address: string) =>
+    versions.some(
+      (was) =>
+        was.items.some(({ egressIP }) => canonicalAddress(egressIP) === address) &&
+        !was.wanted.map(canonicalAddress).includes(address),
+    );
   const placed = items.map(({ egressIP, node }) => `${canonicalAddress(egressIP)} ${node}`);
   return readEgressIP(before)
     .items.map(({ egressIP, node }) => ({ address: canonicalAddress(egressIP), node }))
-    .filter(({ address }) => wanted.map(canonicalAddress).includes(address))
+    .filter(({ address }) => wanted.map(canonicalAddress).includes(address) && !wasRemoved(address))
     .filter(({ address, node }) => !placed.includes(`${address} ${node}`))
     .map(({ address, node }) => `${name} ${address} from ${node}`);
 }
@@ -34,7 +46,7 @@ async function departuresOf(seed: number) {
   let simulation: Simulation | undefined;
   const onChange = (state: Simulation, change: Change) => {
     simulation = state;
-    inCluster.push(...departuresIn(change));
+    inCluster.push(...departuresIn(state, change));
   };
   const plan = plans.planOf(seed);
   const steps = keptSteps(plan);
