@@ -19,33 +19,34 @@ export interface Evidence {
   readonly minSilenceMs: number;
 }
 
-export function judge(
-  node: ProbedNode,
-  { nodes: all, apiServer, nowMs, needsApiServer, checkedMs, minSilenceMs }: Evidence,
-  settings: Settings,
-): Verdict {
+export function judge(node: ProbedNode, evidence: Evidence, settings: Settings): Verdict {
+  const { nowMs, checkedMs, minSilenceMs } = evidence;
   const { silentMs } = node;
   if (silentMs === undefined) return isOverdue(node, nowMs, settings) ? 'unreachable' : 'suspect';
-  const others = witnesses(node, silentMs, all);
-  const api = isWitness(apiServer, silentMs, node.agent.lastAskedMs);
-  if (((others < 2 || needsApiServer) && !api) || node.isHostAwaited) return 'unknown';
+  if (mayBeCutOff(node, evidence) || node.isHostAwaited) return 'unknown';
   if (isOverdue(node, nowMs, settings)) return 'unreachable';
   // Without another node that answers, there is nowhere to go, and no hurry.
-  if (!node.isSilent || others === 0) return 'suspect';
+  if (!node.isSilent || witnesses(node, silentMs, evidence.nodes) === 0) return 'suspect';
   if (mayBePaused(node, minSilenceMs)) return 'suspect';
   // Its addresses must not move before it is known which nodes have failed with it.
   return checkedMs >= silentMs ? 'unreachable' : 'unknown';
 }
 
 /** Judges a node that hosts addresses and has no result yet, as after a loss of the log. */
-export function judgeFirst(
-  node: ProbedNode,
-  { nowMs, minSilenceMs }: Evidence,
-  settings: Settings,
-): Verdict {
+export function judgeFirst(node: ProbedNode, evidence: Evidence, settings: Settings): Verdict {
+  const { nowMs, minSilenceMs } = evidence;
   if (node.isHostAwaited) return 'unknown';
+  // With `unknown`, the other components would wait until the watcher has its network again.
+  if (mayBeCutOff(node, evidence)) return 'suspect';
   const isDead = node.isSilentOnBoth && !mayBePaused(node, minSilenceMs);
   return isDead || isOverdue(node, nowMs, settings) ? 'unreachable' : 'suspect';
+}
+
+/** Whether the node's silence may come from the watcher's own network. */
+function mayBeCutOff(node: ProbedNode, { nodes, apiServer, needsApiServer }: Evidence): boolean {
+  const { silentMs, agent } = node;
+  if (silentMs === undefined || isWitness(apiServer, silentMs, agent.lastAskedMs)) return false;
+  return needsApiServer || witnesses(node, silentMs, nodes) < 2;
 }
 
 /** The silence is proven only until the last question. A mere router has no address to lose. */

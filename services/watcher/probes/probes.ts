@@ -206,13 +206,12 @@ export class Probes {
       if (node.reachable === false || !node.isEvidence) continue;
       const sinceMs = node.doubtMs(this.#nowMs, settings);
       if (sinceMs === undefined || node.host.hasReplySince(sinceMs)) continue;
-      // Of a node that has never answered, only the host is asked: it may show an isolated prober.
-      const isNew = node.reachable === undefined;
-      if (!isNew && sinceMs > this.#apiServer.startedMs && !this.#apiServer.busy)
+      if (sinceMs > this.#apiServer.startedMs && !this.#apiServer.busy)
         actions.push(this.#askApiServer(node));
       if (node.hostAnswers === false || !schedule.hasHost(node)) continue;
       if (node.host.startedMs < sinceMs && !node.host.busy) actions.push(this.#probe(node, 'host'));
-      if (isNew) continue;
+      // A node that has never answered starts no sweep, because all nodes are being asked anyway.
+      if (node.reachable === undefined) continue;
       if (node.host.busy) this.#wakeBy(node.host.startedMs + hostMs);
       if (!node.host.busy || this.#nowMs - node.host.startedMs >= hostMs)
         silentMs = Math.max(silentMs, sinceMs);

@@ -3,8 +3,10 @@ import assert from 'node:assert/strict';
 import type { Outage } from '../../simulator/probe-port.ts';
 import { Timeline } from './probes-timeline.ts';
 
-function startWith(node: string, ...outages: readonly Outage[]) {
-  const timeline = new Timeline(2).fail([node], ...outages);
+const startWith = (node: string, ...outages: readonly Outage[]) =>
+  withoutLog(new Timeline(2).fail([node], ...outages));
+
+function withoutLog(timeline: Timeline) {
   timeline.status = { items: [{ egressIP: '10.0.0.100', node: 'worker-0' }] };
   timeline.watched.log.clear();
   return timeline.restart();
@@ -38,11 +40,28 @@ describe('a node whose first probe fails', () => {
 
     it(`is unreachable when it dies while its agent ${fails}`, () => {
       const timeline = startWith('worker-0', { from: 3_000, to: Infinity }, away);
-      assert.equal(lostAtSecond(timeline), 4);
+      // A silent agent is asked once a second, and the API server must answer before that.
+      assert.equal(lostAtSecond(timeline), refused ? 4 : 5);
     });
   }
 
   it('is unreachable at once if its host is silent too', () => {
     assert.equal(lostAtSecond(startWith('worker-0', { from: 0, to: Infinity })), 1);
+  });
+
+  it('keeps its address while the watcher reaches neither a node nor the API server', () => {
+    const timeline = withoutLog(new Timeline(2).cutOff({ from: 0, to: 25_000 }));
+    assert.ok(timeline.run(1_500).watched.log.has('sync/cluster'));
+    assert.equal(
+      timeline.until(() => timeline.lost.includes('worker-0'), 40_000),
+      40_000,
+    );
+  });
+
+  it('is unreachable if it is still silent when the watcher has its network again', () => {
+    const timeline = new Timeline(2).cutOff({ from: 0, to: 5_000 });
+    withoutLog(timeline.fail(['worker-0'], { from: 0, to: Infinity }));
+    const lostMs = timeline.until(() => timeline.lost.includes('worker-0'));
+    assert.ok(lostMs > 5_000 && lostMs < 9_000, `${lostMs} ms`);
   });
 });
