@@ -1,4 +1,4 @@
-/** Polls until a condition is true, with a deadline. */
+/** Polls until a condition is true or its deadline has passed, or until it is stopped. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** A wait that succeeds ends long before this, also on a busy machine. */
@@ -30,5 +30,17 @@ export async function eventually<T>(
       throw new Error(`"${what}" is not so after ${waiting.withinMs / 1000} s${detail}`);
     }
     await sleep(waiting.everyMs ?? 25);
+  }
+}
+
+/** Repeats `pass` until `signal` aborts. The API server may be down, so a pass may fail. */
+export async function keepPolling(
+  everyMs: number,
+  signal: AbortSignal,
+  pass: () => Promise<void>,
+): Promise<void> {
+  while (!signal.aborted) {
+    await pass().catch(() => {});
+    await sleep(everyMs, undefined, { signal }).catch(() => {});
   }
 }

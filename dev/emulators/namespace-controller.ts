@@ -1,9 +1,9 @@
 /** Ends deleted namespaces, as the controller manager does. It removes only pods and claims. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { claimsIn, NAMESPACES } from '../../core/kinds.ts';
 import { isDeleting } from '../../core/kube-object.ts';
 import { Watched } from '../cluster/watched.ts';
 import type { ControlPlane } from '../controlplane/controlplane.ts';
+import { keepPolling } from '../controlplane/wait.ts';
 
 const POLL_MS: number = 200;
 
@@ -23,15 +23,11 @@ export async function openNamespaceController(
     await api.call('PUT', `${path}/finalize`, { ...(await api.get(path)), spec: {} });
   };
   const stopped = new AbortController();
-  const run = async (signal: AbortSignal): Promise<void> => {
-    while (!signal.aborted) {
-      // The API server may be down: the next pass tries again.
-      for (const [name, { metadata }] of namespaces.objects)
-        if (isDeleting(metadata)) await finalize(name).catch(() => {});
-      await sleep(POLL_MS, undefined, { signal }).catch(() => {});
-    }
-  };
-  const ended = run(stopped.signal);
+  const ended = keepPolling(POLL_MS, stopped.signal, async () => {
+    // A namespace that cannot end holds up no other.
+    for (const [name, { metadata }] of namespaces.objects)
+      if (isDeleting(metadata)) await finalize(name).catch(() => {});
+  });
   return {
     stop: async () => {
       stopped.abort();

@@ -1,10 +1,10 @@
 /** frr-k8s as it is installed: the webhook, and a Ready pod on each node. A deleted pod returns. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { listOf, property, textOf } from '../../../core/json.ts';
 import { NODES } from '../../../core/kinds.ts';
 import { isDeleting } from '../../../core/kube-object.ts';
 import { Watched } from '../../cluster/watched.ts';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
+import { keepPolling } from '../../controlplane/wait.ts';
 import { openFrr } from './daemon.ts';
 import { frrDaemonSet, frrNamespace, frrPods } from './objects.ts';
 import type { Session } from './rules.ts';
@@ -51,14 +51,7 @@ export async function openFrrDaemonSet(
     }
   };
   const stopped = new AbortController();
-  const run = async (signal: AbortSignal): Promise<void> => {
-    while (!signal.aborted) {
-      // The API server may be down: the next pass tries again.
-      await update().catch(() => {});
-      await sleep(POLL_MS, undefined, { signal }).catch(() => {});
-    }
-  };
-  const ended = run(stopped.signal);
+  const ended = keepPolling(POLL_MS, stopped.signal, update);
   return {
     stop: async () => {
       stopped.abort();

@@ -1,7 +1,7 @@
 /** frr-k8s on a real API server: a pod on each node, and a BGPSessionState per session. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type KubeObject, Watched } from '../../cluster/watched.ts';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
+import { keepPolling } from '../../controlplane/wait.ts';
 import type { Passwords } from './convert.ts';
 import {
   FRR_NAMESPACE,
@@ -139,13 +139,8 @@ class Frr implements FrrDouble {
     await this.#plane.api.delete(`${frrPods}/${podNameOf(node)}?gracePeriodSeconds=0`);
   }
 
-  async #run(): Promise<void> {
-    const { signal } = this.#stop;
-    while (!signal.aborted) {
-      // The API server may be down: the next pass tries again.
-      await this.#update().catch(() => {});
-      await sleep(PASS_MS, undefined, { signal }).catch(() => {});
-    }
+  #run(): Promise<void> {
+    return keepPolling(PASS_MS, this.#stop.signal, () => this.#update());
   }
 
   async #update(): Promise<void> {
