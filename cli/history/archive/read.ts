@@ -108,7 +108,7 @@ async function listIncidents(question: Question, terminal: Terminal): Promise<nu
   const { events } = excerpt;
   const { sinceMs = 0 } = ask;
   const incidents = incidentsOf(events, { sinceMs });
-  const unwatched = unwatchedIn(events).filter(({ untilMs }) => untilMs >= sinceMs);
+  const unwatched = unwatchedIn(events, sinceMs);
   const firstHit = incidents.find(({ addresses }) => addresses.length > 0);
   const labels = firstHit && (await excerpt.namespaceFactsSince(firstHit.startMs));
   const namespaces = labels && new HitNamespaces([...events, ...labels]);

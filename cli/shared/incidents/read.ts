@@ -68,7 +68,7 @@ export async function readIncidents(
   const knownMs = ask.readsHistory ? Math.max(ask.sinceMs, readSinceMs) : Infinity;
   const statusesSinceMs = Math.min(evidence.statusesSinceMs, knownMs);
   const incidents = incidentsOf(events, { ...ask, statusesSinceMs });
-  const unwatched = unwatchedIn(events).filter(({ untilMs }) => untilMs >= ask.sinceMs);
+  const unwatched = unwatchedIn(events, ask.sinceMs);
   const found = { incidents, readSinceMs, unwatched };
   const firstHit = incidents.find(({ addresses }) => addresses.length > 0);
   if (!ask.readsHistory || firstHit === undefined) return found;
