@@ -6,7 +6,7 @@ import type { Delivered, StreamReading } from './stream-reader.ts';
 
 export interface Batch {
   readonly messages: readonly Delivered[];
-  /** How many more match behind these. */
+  /** The number of matching messages that follow this batch. */
   readonly pending: number;
   /** There are more subjects than the server handles at once, and no messages. */
   readonly tooMany: boolean;

@@ -203,7 +203,7 @@ describe('the morning report', () => {
       return new RegExp(`between ${clock(fromMs)} and ${clock(untilMs)} is unknown`, 'i');
     }
 
-    it('names the time that nobody saw, and gives no all-clear for it', async () => {
+    it('reports the time without a watcher as unknown', async () => {
       const gap = await cutPower(true);
       for (const { incidents, unknown } of [await reportSince(), await archivedSince()]) {
         assert.deepEqual(incidents, []);
