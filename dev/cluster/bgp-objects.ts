@@ -44,7 +44,28 @@ export const networkOperator: ApiObject = {
   apiVersion: 'operator.openshift.io/v1',
   kind: 'Network',
   metadata: { name: 'cluster' },
-  spec: { managementState: 'Managed', defaultNetwork: { type: 'OVNKubernetes' } },
+  spec: {
+    clusterNetwork: [{ cidr: '10.128.0.0/14', hostPrefix: 23 }],
+    serviceNetwork: ['172.30.0.0/16'],
+    defaultNetwork: {
+      type: 'OVNKubernetes',
+      ovnKubernetesConfig: {
+        egressIPConfig: {},
+        gatewayConfig: { ipv4: {}, ipv6: {}, routingViaHost: false },
+        genevePort: 6081,
+        ipsecConfig: { mode: 'Disabled' },
+        mtu: 1400,
+        policyAuditConfig: { destination: 'null', maxFileSize: 50, maxLogFiles: 5, rateLimit: 20 },
+      },
+    },
+    deployKubeProxy: false,
+    disableMultiNetwork: false,
+    disableNetworkDiagnostics: false,
+    logLevel: 'Normal',
+    managementState: 'Managed',
+    operatorLogLevel: 'Normal',
+    useMultiNetworkPolicy: false,
+  },
 };
 
 /** Two neighbors in each of three zones. */

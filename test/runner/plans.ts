@@ -187,7 +187,7 @@ export const plans: Readonly<Record<string, Plan>> = {
     hasChecks: true,
     patterns: [
       'chart/{olm,post-render,sources}.test.ts',
-      'simulator/{sample,search,twins/findings}.test.ts',
+      'simulator/{sample,search,foreign-fields,twins/findings}.test.ts',
       'runner.test.ts',
       ...endToEnd,
       ...withoutServers,

@@ -1,6 +1,6 @@
 /** BGP routing on a real API server: from the documented examples to Ready, and back. */
 import assert from 'node:assert/strict';
-import { config, namespace, routing } from '../../../dev/cluster/bgp-objects.ts';
+import { config, namespace, networkOperator, routing } from '../../../dev/cluster/bgp-objects.ts';
 import { type BgpSystem, openBgpSystem } from '../../../dev/cluster/bgp-system.ts';
 import type { ApiObject } from '../../../dev/controlplane/api.ts';
 import { frrConfigurations } from '../../../dev/emulators/frrk8s/objects.ts';
@@ -30,14 +30,10 @@ describe('BGP routing', function () {
       );
     });
     const network = system.get('networks', 'cluster').spec;
-    assert.deepEqual(network, {
-      managementState: 'Managed',
-      additionalRoutingCapabilities: { providers: ['FRR'] },
-      defaultNetwork: {
-        type: 'OVNKubernetes',
-        ovnKubernetesConfig: { routeAdvertisements: 'Enabled' },
-      },
-    });
+    const expected = structuredClone(Object(networkOperator).spec);
+    expected.additionalRoutingCapabilities = { providers: ['FRR'] };
+    expected.defaultNetwork.ovnKubernetesConfig.routeAdvertisements = 'Enabled';
+    assert.deepEqual(network, expected);
     assert.equal(system.names('frrconfigurations').length, 3);
     const own = system.get('cudnbgpconfigs', 'cluster');
     assert.deepEqual(own.metadata.finalizers, ['networking.openshift.io/cudnbgpconfig']);

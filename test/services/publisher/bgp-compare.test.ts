@@ -14,7 +14,11 @@ const labels = { ours: 'yes' };
 
 const pathsOf = (spec: unknown, accepted = '', seenLabels: Json = labels): readonly string[] =>
   differs(
-    { spec: canonicalJson(spec), labels: seenLabels as Record<string, string> },
+    {
+      object: 'FRRConfiguration',
+      spec: canonicalJson(spec),
+      labels: seenLabels as Record<string, string>,
+    },
     { spec: canonicalJson(desired), labels, removedLabels: ['not'], accepted },
   ).map(({ path }) => path);
 

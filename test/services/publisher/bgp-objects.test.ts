@@ -226,6 +226,41 @@ describe('the Network of the cluster', () => {
     assert.equal(event?.kind === 'ObjectPublished' && event.before, before);
   });
 
+  it('is not written when a field changes that Sluice only reads, also after a restart', async () => {
+    const { bench } = await patched();
+    bench.writes();
+    assert.doesNotMatch(bench.outcomes()[0]?.summary ?? 'clusterNetwork', /clusterNetwork/);
+    for (const cidr of ['10.128.0.0/13', '10.128.0.0/12']) {
+      bench.model.edit('networks', 'cluster', ({ spec }) => (spec.clusterNetwork[0].cidr = cidr));
+      await bench.rest();
+      await bench.restart();
+    }
+    await bench.append('bgp', network(bench.model.get('networks', 'cluster').metadata.uid));
+    assert.deepEqual([bench.writes(), bench.outcomes()], [[], []]);
+  });
+
+  it('names only a writer of its two fields in a conflict', async () => {
+    const { bench } = await patched();
+    const owning = (manager: string, time: string, config: object) => ({
+      manager,
+      time,
+      fieldsV1: { 'f:spec': { 'f:defaultNetwork': { 'f:ovnKubernetesConfig': config } } },
+    });
+    bench.model.managedFields = [
+      owning('argocd', '2026-01-05T10:00:01Z', { 'f:routeAdvertisements': {} }),
+      owning('cluster-network-operator', '2026-01-05T10:00:02Z', { 'f:mtu': {} }),
+    ];
+    for (let times = 0; times < 10; times++) {
+      bench.model.edit('networks', 'cluster', ({ spec }) => {
+        spec.defaultNetwork.ovnKubernetesConfig.routeAdvertisements = 'Disabled';
+      });
+      await bench.rest();
+      await bench.pass(1_000);
+    }
+    const last = bench.outcomes().at(-1)?.event;
+    assert.equal(last?.kind === 'ObjectPublished' && last.conflictingWriter, 'argocd');
+  });
+
   it('is restored, but never created or deleted', async () => {
     const { bench, uid } = await patched();
     bench.writes();

@@ -1,6 +1,7 @@
 /** After an upgrade, the publisher may start before the watcher has reported the new settings. */
 import assert from 'node:assert/strict';
 import { EGRESSIPS } from '../../../core/kinds.ts';
+import { MACHINE_HOOK } from '../../../core/events/machine.ts';
 import { wayOf } from '../../../core/ways.ts';
 import { addClaim, claimsWorld, reasonOf } from '../../worlds/claims.ts';
 import { begin, keepStatus, wayWorld } from '../../worlds/ways.ts';
@@ -55,4 +56,16 @@ describe('a publisher that finds decisions of earlier settings on the log', () =
       const methods = harness.pending.map(({ request }) => request.method);
       assert.deepEqual(methods, areMachinesOff ? [] : ['PATCH']);
     });
+
+  it('leaves a Machine alone that has the hook beside those of others', async () => {
+    const harness = new PublisherHarness(undefined, { way: wayOf('ask') });
+    harness.receive('aws-sync', { kind: 'MachineDecided', name: 'm', uid: 'u', hook: true });
+    for (const others of [[], ['backup'], ['backup', 'audit']]) {
+      const hooks = [...others, MACHINE_HOOK.name];
+      const machine = { name: 'm', uid: 'u', node: 'a', deletingMs: 0, hooks };
+      harness.receive('watcher', { kind: 'MachineObserved', machine });
+      await harness.decide();
+    }
+    assert.deepEqual(harness.pending, []);
+  });
 });

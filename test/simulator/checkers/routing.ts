@@ -314,6 +314,6 @@ export const routingOnlyOurs = (): Checker => {
 function others(object: KubeObject): unknown {
   const spec = structuredClone(specOf(object));
   delete spec.additionalRoutingCapabilities;
-  delete spec.defaultNetwork?.ovnKubernetesConfig;
+  delete spec.defaultNetwork?.ovnKubernetesConfig?.routeAdvertisements;
   return [spec, metaOf(object).labels, metaOf(object).annotations];
 }

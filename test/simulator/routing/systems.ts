@@ -11,6 +11,7 @@ import {
   NODES,
   OPERATOR_NETWORKS,
 } from '../../../core/kinds.ts';
+import { networkOperator } from '../../../dev/cluster/bgp-objects.ts';
 import type { KubeAnswer } from '../../../core/ports.ts';
 import { failure, type Review } from '../../../simulation/api-server.ts';
 import { routingCollections } from '../../../simulation/kinds.ts';
@@ -148,8 +149,7 @@ export class ExternalSystems {
     for (const one of routingCollections) this.#server.setServed(one, true);
     const isDown = (): boolean => this.webhookDownUntilMs > this.#scheduler.nowMs;
     this.#server.review = reviewOf(this.#server, isDown, (why) => this.denials.push(why));
-    const spec = { managementState: 'Managed', defaultNetwork: { type: 'OVNKubernetes' } };
-    this.#server.set(OPERATOR_NETWORKS, 'cluster', { spec });
+    this.#server.set(OPERATOR_NETWORKS, 'cluster', { spec: networkOperator['spec'] });
     for (const network of networkNames)
       this.#server.set(NAMESPACES, `in-${network}`, namespaceObject(`in-${network}`, network));
     if (routing === 'named') return;

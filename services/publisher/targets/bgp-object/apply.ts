@@ -88,13 +88,13 @@ function decideObject(
  * another decision desires the same, that is recorded for it, too, unless it is obvious anyway.
  */
 function recordAccepted(state: BgpObjectState, target: BgpObjectTarget): void {
-  const { accepted, acceptedFor, acceptedIn, desired } = target;
+  const { object, accepted, acceptedFor, acceptedIn, desired } = target;
   if (desired === undefined || acceptedFor !== desired.content) return;
   if (accepted === '' || acceptedIn === desired.sequence) return;
   const { labels } = desired.decision;
   target.acceptedIn = desired.sequence;
   const plain = { ...desiredContent(target), accepted: '' };
-  if (differs({ labels, spec: accepted }, plain).length === 0) return;
+  if (differs({ object, labels, spec: accepted }, plain).length === 0) return;
   state.events.push(objectPublished(target, {}, 'the earlier desired state is restored'));
 }
 

@@ -1,7 +1,8 @@
 /** How an object of BGP routing differs from what is desired. */
 import { hasLabel, type Labels } from '../../../../core/annotations.ts';
-import type { ManagedObject } from '../../../../core/events/bgp.ts';
-import { isObject, parseJson } from '../../../../core/json.ts';
+import type { ManagedKind, ManagedObject } from '../../../../core/events/bgp.ts';
+import { canonicalJson, isObject, parseJson } from '../../../../core/json.ts';
+import { networkSpec } from '../../../../core/routing/managed-object.ts';
 import type { BgpObjectTarget } from './target.ts';
 import { type Difference, differencesOf } from '../../../../core/collections/difference.ts';
 
@@ -21,11 +22,19 @@ export function desiredContent({ desired, acceptedNow }: BgpObjectTarget): Desir
 
 /** Empty = as desired. */
 export function differs(
-  observed: Pick<ManagedObject, 'labels' | 'spec'>,
+  { object, labels, spec }: Pick<ManagedObject, 'object' | 'labels' | 'spec'>,
   desired: DesiredContent,
 ): readonly Difference[] {
-  return [...specDiffers(observed.spec, desired), ...labelsDiffer(observed.labels, desired)];
+  const accepted = ownPartOf(object, desired.accepted);
+  return [
+    ...specDiffers(ownPartOf(object, spec), { ...desired, accepted }),
+    ...labelsDiffer(labels, desired),
+  ];
 }
+
+/** Sluice sets two fields of the Network, and the whole spec of its own objects. */
+const ownPartOf = (object: ManagedKind, spec: string): string =>
+  object === 'Network' && spec !== '' ? canonicalJson(networkSpec(parseJson(spec))) : spec;
 
 export function specDiffers(
   observed: string,

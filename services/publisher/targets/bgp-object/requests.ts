@@ -19,10 +19,20 @@ export function objectWrite(target: BgpObjectTarget, step: BgpObjectStep): Write
   const requests = [requestOf(target, step)];
   if (step.verb === 'create')
     return { requests, readExisting: getRequest(target.path), ...reachOf(target) };
+  const written = target.object === 'Network' ? NETWORK_FIELDS : OWN_FIELDS;
   const overlaps = (fields: unknown): boolean =>
-    (property(fields, 'f:spec') ?? property(fields, 'f:metadata', 'f:labels')) !== undefined;
+    written.some((path) => property(fields, ...path) !== undefined);
   return { requests, overlaps };
 }
+
+/** What Sluice writes, as paths in `managedFields`. */
+type FieldPaths = readonly (readonly string[])[];
+
+const OWN_FIELDS: FieldPaths = [['f:spec'], ['f:metadata', 'f:labels']];
+const NETWORK_FIELDS: FieldPaths = [
+  ['f:spec', 'f:additionalRoutingCapabilities'],
+  ['f:spec', 'f:defaultNetwork', 'f:ovnKubernetesConfig', 'f:routeAdvertisements'],
+];
 
 /**
  * A role may allow the creation of any RouteAdvertisements, and everything else only for fixed
