@@ -8,7 +8,13 @@ export {
   stoppedBy,
 } from './plan/addresses.ts';
 export { type Applied, ARGO_SYNC_OPTIONS, LABEL_SELECTORS, nextApplyOf } from './plan/applied.ts';
-export { type BgpPlan, bgpPlanOf, missingForBgpPlan, type ObjectChange } from './plan/bgp.ts';
+export {
+  type BgpPlan,
+  bgpPlanOf,
+  isNetworkChange,
+  missingForBgpPlan,
+  type ObjectChange,
+} from './plan/bgp.ts';
 export type { ClaimChange } from './plan/claims.ts';
 export { drainRisks } from './plan/egress-routes.ts';
 export { usesFlux } from './plan/flux.ts';
@@ -17,6 +23,7 @@ export {
   changesHandWritten,
   handWrittenKinds,
   placeOfHandWritten,
+  skipsHandWritten,
   unjudgedRouters,
 } from './plan/hand-written.ts';
 export type { NamespacePlan } from './plan/namespaces.ts';

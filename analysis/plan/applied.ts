@@ -1,7 +1,7 @@
 /** What the next apply removes from an object: the fields that its tool owns and its file omits. */
 import { LAST_APPLIED } from '../../core/annotations.ts';
 import { isObject, type JsonObject, parseJson, property, textOf } from '../../core/json.ts';
-import { isOfFlux, isSkippedByFlux, takenByFlux } from './flux.ts';
+import { isOfFlux, isSkippedByFlux, reachesOnlyFlux, takenByFlux } from './flux.ts';
 import { contentOf, ownedBy, owns, type Writer, writersOf } from './writers.ts';
 
 export interface Applied {
@@ -20,7 +20,7 @@ export type NextApply =
       /** Absent = Flux is not expected to adopt the object. */
       readonly ifAdopted?: Applied;
     }
-  /** The file tells Flux to leave an existing object as it is. */
+  /** The file is for Flux, and tells it to leave an existing object as it is. */
   | { readonly kind: 'Skipped' }
   | { readonly kind: 'Unknown'; readonly why: 'NoManagedFields' | 'HiddenByHelm' };
 
@@ -38,17 +38,24 @@ const HELM_RELEASE: string = 'meta.helm.sh/release-name';
 
 /**
  * If several tools have applied the object, the fields of all of them count, because any of them
- * may apply the next file. `hasFlux` is about the cluster.
+ * may apply the next file. `hasFlux` is about the cluster. The first case that fits decides:
+ *
+ * 1. Flux skips the file, and no other tool is expected to get it.
+ * 2. The file replaces the whole object.
+ * 3. The object does not tell who owns its fields.
+ * 4. Flux applies the file.
+ * 5. Another tool applies the file. Flux may then still adopt the object.
  */
 export function nextApplyOf(live: unknown, file: unknown, hasFlux: boolean): NextApply {
   const writers = writersOf(live);
-  const isForFlux = isOfFlux(live, file, writers);
-  if (isForFlux && isSkippedByFlux(file)) return { kind: 'Skipped' };
+  const fluxSkips = isSkippedByFlux(file);
+  if (fluxSkips && reachesOnlyFlux(live, file, writers, hasFlux)) return { kind: 'Skipped' };
+  const isForFlux = !fluxSkips && isOfFlux(live, file, writers);
   if (!isForFlux && isReplaced(live, file, writers)) {
     const applied = { manifest: {}, owned: contentOf(live), replacesSelectors: true };
     return { kind: 'Known', applied };
   }
-  const mayBeAdopted = hasFlux && !isReleased(live) && !isOfArgo(live, file, writers);
+  const mayBeAdopted = hasFlux && !fluxSkips && !isReleased(live) && !isOfArgo(live, file, writers);
   const needsWriters = isForFlux || mayBeAdopted || isReleased(live) || !storedFileOf(live);
   if (needsWriters && writers.length === 0) return { kind: 'Unknown', why: 'NoManagedFields' };
   if (isReleased(live) && hidesHelmFields(writers)) return { kind: 'Unknown', why: 'HiddenByHelm' };

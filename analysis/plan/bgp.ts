@@ -7,6 +7,7 @@ import type { Phase } from '../../core/events/bgp.ts';
 import type { Fact } from '../../core/events/fact.ts';
 import type { ObjectDecided } from '../../core/routing/facts.ts';
 import { nodesOf } from '../../core/routing/node-choice.ts';
+import { decidedOn } from '../../core/routing/ownership.ts';
 import { readyNodes } from '../../core/routing/paths.ts';
 import {
   sessionsOf,
@@ -56,6 +57,8 @@ export interface BgpPlan {
   readonly phases: readonly PhaseChange[];
   /** Router nodes on Google Cloud that restart for nested virtualization if they are idle. */
   readonly restarts?: readonly string[];
+  /** Of a first config on OpenShift: FRR and route advertisements are switched on already. */
+  readonly keepsNetwork?: true;
   /** Absent = the sessions that stay are not interrupted. */
   readonly reset?: Reset;
 }
@@ -74,19 +77,37 @@ export function bgpPlanBetween(before: State, after: SettledBgp): BgpPlan {
   const nested = new Set(nestedNodes(before));
   const restarts = nestedNodes(after).filter((node) => !nested.has(node));
   const keys = new Set([...before.objectsDecided.keys(), ...after.objectsDecided.keys()]);
+  const objects = [...keys].toSorted().flatMap((key) => {
+    const decided = after.objectsDecided.get(key);
+    return decided === undefined ? [] : objectChange(startOf(before, key, decided), decided);
+  });
+  const takesNetwork = !isPresent(networkIn(before)) && isPresent(networkIn(after));
   return {
     ...closedSessions(before, after),
     ...(reset !== undefined && { reset }),
     ...(restarts.length > 0 && { restarts }),
-    objects: [...keys].toSorted().flatMap((key) => {
-      const decided = after.objectsDecided.get(key);
-      return decided === undefined ? [] : objectChange(before.objectsDecided.get(key), decided);
-    }),
+    ...(takesNetwork && !objects.some(isNetworkChange) && { keepsNetwork: true }),
+    objects,
     phases: [
       ...phaseChanges(configTopic, before.configsDecided, after.configsDecided),
       ...phaseChanges(routingTopic, before.routingsDecided, after.routingsDecided),
     ],
   };
+}
+
+const isPresent = (decided: ObjectDecided | undefined): boolean => decided?.desired === 'present';
+
+const networkIn = (state: State): ObjectDecided | undefined =>
+  decidedOn(state, 'Network', 'cluster');
+
+export const isNetworkChange = ({ object }: ObjectChange): boolean => object === 'network/cluster';
+
+/** What a decision is compared with. An object that Sluice begins to manage may exist already. */
+function startOf(before: State, key: string, after: ObjectDecided): ObjectDecided | undefined {
+  const earlier = before.objectsDecided.get(key);
+  const existing = before.object(after.object, after.name);
+  if (isPresent(earlier) || !isPresent(after) || existing?.uid !== after.uid) return earlier;
+  return { ...after, labels: existing.labels, spec: existing.spec };
 }
 
 function nestedNodes(state: State): readonly string[] {

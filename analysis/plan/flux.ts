@@ -31,17 +31,52 @@ export function usesFlux(snapshot: Snapshot): boolean {
   return false;
 }
 
+const isAppliedByFlux = (live: unknown, writers: readonly Writer[]): boolean =>
+  writers.some(({ manager }) => manager === MANAGER) || hasSetting(live, KUSTOMIZATION);
+
 /** Whether Flux has applied the object, or the file is meant for Flux. */
 export const isOfFlux = (live: unknown, file: unknown, writers: readonly Writer[]): boolean =>
-  writers.some(({ manager }) => manager === MANAGER) ||
-  hasSetting(live, KUSTOMIZATION) ||
-  hasSetting(file, KUSTOMIZATION) ||
-  hasSetting(file, POLICY);
+  isAppliedByFlux(live, writers) || hasSetting(file, KUSTOMIZATION) || hasSetting(file, POLICY);
+
+const isSetByOthers = (key: string, writers: readonly Writer[]): boolean =>
+  writers
+    .filter(({ manager }) => manager !== MANAGER)
+    .some((writer) => PLACES.some((place) => owns(writer, 'f:metadata', `f:${place}`, `f:${key}`)));
+
+/** The values with which a file tells Flux to leave an existing object as it is. */
+const SKIPS: Readonly<Record<string, readonly string[]>> = {
+  [POLICY]: ['ignore', 'ifnotpresent'],
+  [RECONCILE]: ['disabled'],
+};
+
+const skipKeysOf = (object: unknown): readonly string[] =>
+  Object.keys(SKIPS).filter((key) =>
+    settingsOf(object, key).some((value) => SKIPS[key]?.includes(value)),
+  );
 
 /** The same settings in the cluster only postpone the apply, until someone removes them. */
-export const isSkippedByFlux = (file: unknown): boolean =>
-  settingsOf(file, POLICY).some((value) => value === 'ignore' || value === 'ifnotpresent') ||
-  settingsOf(file, RECONCILE).includes('disabled');
+export const isSkippedByFlux = (file: unknown): boolean => skipKeysOf(file).length > 0;
+
+/**
+ * Whether a file that Flux would skip is expected to reach only Flux. It is not in these cases:
+ *
+ * - The cluster shows no sign of Flux, or the object is not meant for it.
+ * - The file is an export from `kubectl get`.
+ * - Another client has given the object the same setting, so the file is a copy of the object, or
+ *   that client applies it.
+ */
+export function reachesOnlyFlux(
+  live: unknown,
+  file: unknown,
+  writers: readonly Writer[],
+  hasFlux: boolean,
+): boolean {
+  if (!hasFlux && !isAppliedByFlux(live, writers)) return false;
+  if (!isOfFlux(live, file, writers)) return false;
+  if (property(file, 'metadata', 'uid') !== undefined) return false;
+  const shared = skipKeysOf(live).filter((key) => skipKeysOf(file).includes(key));
+  return !shared.some((key) => isSetByOthers(key, writers));
+}
 
 /** Before it applies, Flux makes the fields of these writers its own, so it removes them too. */
 export function takenByFlux(
@@ -59,8 +94,5 @@ export function takenByFlux(
 /** If only an earlier file had `Merge`, one sync removes that policy, and the next one the rest. */
 function staysMerged(live: unknown, file: unknown, writers: readonly Writer[]): boolean {
   if (hasSetting(file, POLICY)) return settingsOf(file, POLICY).includes('merge');
-  const ownsPolicy = (writer: Writer): boolean =>
-    PLACES.some((place) => owns(writer, 'f:metadata', `f:${place}`, `f:${POLICY}`));
-  const isSetByOthers = writers.some((writer) => writer.manager !== MANAGER && ownsPolicy(writer));
-  return isSetByOthers && settingsOf(live, POLICY).includes('merge');
+  return isSetByOthers(POLICY, writers) && settingsOf(live, POLICY).includes('merge');
 }

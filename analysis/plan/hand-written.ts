@@ -102,9 +102,40 @@ function hasContentOf(
 const hasSpec = (object: unknown): boolean => !same(property(object, 'spec') ?? {}, {});
 
 /**
- * Whether the manifest may change routes. One that the cluster has already does not. `live` is the
- * object on the API server, which has the passwords and the raw text that the log lacks.
+ * The objects that the manifest names. `live` is the object on the API server, which has the
+ * passwords and the raw text that the log lacks.
  */
+function objectsNamedBy(
+  snapshot: Snapshot,
+  kind: ManagedKind,
+  manifest: unknown,
+  live: unknown,
+): readonly unknown[] {
+  const name = property(manifest, 'metadata', 'name');
+  const namespace = property(manifest, 'metadata', 'namespace');
+  const isLive = (listed: unknown): boolean =>
+    property(live, 'metadata', 'uid') === property(listed, 'metadata', 'uid');
+  return manifestsOf(snapshot, kind)
+    .filter((listed) => property(listed, 'metadata', 'name') === name)
+    .map((listed) => (isLive(listed) ? (live ?? listed) : listed))
+    .filter((known) => {
+      const own = property(known, 'metadata', 'namespace');
+      return !own || !namespace || own === namespace;
+    });
+}
+
+/** Whether the manifest is only for Flux, which leaves its object as it is. */
+export const skipsHandWritten = (
+  snapshot: Snapshot,
+  kind: ManagedKind,
+  manifest: unknown,
+  live: unknown,
+): boolean =>
+  objectsNamedBy(snapshot, kind, manifest, live).some(
+    (known) => nextApplyOf(known, manifest, usesFlux(snapshot)).kind === 'Skipped',
+  );
+
+/** Whether the manifest may change routes. One that the cluster has already does not. */
 export function changesHandWritten(
   snapshot: Snapshot,
   given: string,
@@ -116,18 +147,11 @@ export function changesHandWritten(
   const advertises = manifestsOf(snapshot, 'RouteAdvertisements').length > 0;
   if (kind === 'ClusterUserDefinedNetwork' && !advertises) return false;
   const isSelected = selectedLabelTest(snapshot);
-  const name = property(manifest, 'metadata', 'name');
-  const namespace = property(manifest, 'metadata', 'namespace');
-  return !manifestsOf(snapshot, kind).some((listed) => {
-    if (property(listed, 'metadata', 'name') !== name) return false;
-    const isLive = property(live, 'metadata', 'uid') === property(listed, 'metadata', 'uid');
-    const known = isLive ? (live ?? listed) : listed;
-    const own = property(known, 'metadata', 'namespace');
-    if (own && namespace && own !== namespace) return false;
+  return !objectsNamedBy(snapshot, kind, manifest, live).some((known) => {
     const isSame = (object: unknown): boolean => hasContentOf(object, manifest, isSelected);
     if (isSame(known)) return true;
     const next = nextApplyOf(known, manifest, usesFlux(snapshot));
-    if (next.kind !== 'Known') return next.kind === 'Skipped';
+    if (next.kind !== 'Known') return false;
     // An apply keeps what others have added to the fields that it owns.
     const repeats = (applied: Applied): boolean => {
       const earlier = [applied.manifest, applied.owned].filter(hasSpec);

@@ -20,7 +20,7 @@ import { claimNamed } from '../shared/object-name.ts';
 import type { Assumption } from './doubt.ts';
 import type { Draft } from './draft.ts';
 import { certain, type Read, resultsOf } from './existing.ts';
-import type { Planned } from './file.ts';
+import { type Planned, titleOf } from './file.ts';
 import { keyOf } from './live.ts';
 import { applyTo, type Existing, objectOf } from './merge.ts';
 
@@ -53,14 +53,20 @@ export function knownOf(
   return isRoutingTopic(topic) ? draft.knownRouting(id) : draft.knownConfig(id);
 }
 
-/** Returns what had to be assumed. */
+interface Caveats {
+  readonly assumed: readonly Assumption[];
+  /** The objects that were not applied, because Flux skips their files: `egressip/web`. */
+  readonly skipped: readonly string[];
+}
+
 export function applyObjects(
   draft: Draft,
   objects: readonly Planned[],
   { nowMs, live, hasFlux = false, worst = false }: Applying,
-): readonly Assumption[] {
+): Caveats {
   const applied = new Map<string, Existing>();
   const assumed: Assumption[] = [];
+  const skipped: string[] = [];
   for (const one of objects) {
     const known = knownOf(draft, one);
     const earlier = applied.get(keyOf(one));
@@ -69,6 +75,7 @@ export function applyObjects(
         ? resultsOf(one, known, live?.get(keyOf(one)), hasFlux)
         : certain(applyTo(earlier, earlier === undefined ? asCreated(one.object) : one.object));
     assumed.push(...results.assumed);
+    if (results.isSkipped) skipped.push(titleOf(one));
     const after = worst ? results.worst : results.expected;
     applied.set(keyOf(one), after);
     const uid = known?.uid ?? `planned-${one.name}`;
@@ -80,7 +87,7 @@ export function applyObjects(
     };
     put(draft, one.kind, { ...after.live, metadata }, nowMs);
   }
-  return assumed;
+  return { assumed, skipped };
 }
 
 /** In a new object, a label without a value is empty. */

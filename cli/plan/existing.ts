@@ -5,7 +5,7 @@ import { isObject, type JsonObject, property, same } from '../../core/json.ts';
 import { textsOf } from '../../core/kube-object.ts';
 import { defaultSelector, isDefaultSelector } from '../../core/selector.ts';
 import type { Assumption } from './doubt.ts';
-import type { Planned } from './file.ts';
+import { type Planned, titleOf } from './file.ts';
 import { applyTo, byKubectl, type Existing, objectOf } from './merge.ts';
 
 /** An object as the cluster has it. */
@@ -20,6 +20,8 @@ export interface Results {
   /** With the opposite of what is `assumed`. */
   readonly worst: Existing;
   readonly assumed: readonly Assumption[];
+  /** Flux skips the file, so the results are the object as it is. */
+  readonly isSkipped?: true;
 }
 
 export const certain = (result: Existing): Results => ({
@@ -40,7 +42,8 @@ export function resultsOf(
     return guessedResults(one, known, 'NotRead');
   const live = read.object;
   const next = nextApplyOf(live, one.object, hasFlux);
-  if (next.kind === 'Skipped') return certain({ live, applied: byKubectl({}) });
+  if (next.kind === 'Skipped')
+    return { ...certain({ live, applied: byKubectl({}) }), isSkipped: true };
   if (next.kind === 'Unknown') {
     const isLeftOut = next.why === 'NoManagedFields' && read.isListed;
     return guessedResults(one, known, isLeftOut ? 'NotRead' : next.why);
@@ -57,8 +60,6 @@ const guessedResults = (one: Planned, known: object, reason: Assumption['reason'
   worst: applyTo(guessed(known, one, true), one.object),
   assumed: assumptionsOf(known, one).map((text) => ({ text, reason })),
 });
-
-const titleOf = ({ kind, name }: Planned): string => `${kind.toLowerCase()}/${name}`;
 
 /** The API server restores the first key, and the second one affects no result. */
 const isIrrelevant = (key: string): boolean =>

@@ -19,6 +19,10 @@ export const planned = [
 
 export type Planned = Manifest<(typeof planned)[number]>;
 
+/** `egressip/web`, as kubectl names it. */
+export const titleOf = ({ kind, name }: { readonly kind: string; readonly name: string }): string =>
+  `${kind.toLowerCase()}/${name}`;
+
 export type Files = Parsed<Planned['kind']>;
 
 export function parseFiles(inputs: readonly Input[]): Files {

@@ -1,11 +1,17 @@
 /** The parts of the files that could change the result, but that a plan does not judge. */
 import { dirname, resolve, sep } from 'node:path';
-import { changesHandWritten, handWrittenKinds, placeOfHandWritten } from '../../analysis/plan.ts';
+import {
+  changesHandWritten,
+  handWrittenKinds,
+  placeOfHandWritten,
+  skipsHandWritten,
+} from '../../analysis/plan.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
+import { list } from '../../core/sentences.ts';
 import { shellWord } from '../../core/shell.ts';
 import { valuesNameEgressIP } from './chart-values.ts';
-import { type Files, planned } from './file.ts';
+import { type Files, planned, titleOf } from './file.ts';
 import { keyOf, type ReadLive } from './live.ts';
 import { managedNamespaceOf } from './managed-namespace.ts';
 
@@ -28,31 +34,49 @@ const harmless: ReadonlySet<string> = new Set([
   'sortOptions',
 ]);
 
-/** A sentence each. `read` are the names of the files. */
+interface LeftOut {
+  /** A sentence each. */
+  readonly gaps: readonly string[];
+  /** The hand-written BGP objects whose changed files Flux skips: `frrconfiguration/uplink`. */
+  readonly skipped: readonly string[];
+}
+
+/** `read` are the names of the files. */
 export async function leftOut(
   snapshot: Snapshot,
   { others }: Files,
   read: readonly string[],
   readLive?: ReadLive,
-): Promise<readonly string[]> {
+): Promise<LeftOut> {
   const paths = read.map((file) => resolve(file));
   const places = others.map(({ kind, object }) => placeOfHandWritten(snapshot, kind, object));
   const wanted = places.filter((place) => place !== undefined);
   const found = wanted.length === 0 ? undefined : await readLive?.(wanted);
-  return others.flatMap((other, index) => {
+  const skipped: string[] = [];
+  const gaps = others.flatMap((other, index) => {
     const title = `${other.kind} in ${other.file} is left out`;
     const place = places[index];
     const live = place && found?.get(keyOf(place));
     const isUnread = place && !live && snapshot.knows('components');
     const hint = isUnread ? '; if it is unchanged, use a kubeconfig that may read it' : '';
-    if (changesHandWritten(snapshot, other.kind, other.object, live))
-      return `${title}: a plan cannot judge hand-written BGP${hint}`;
+    if (changesHandWritten(snapshot, other.kind, other.object, live)) {
+      if (!place || !skipsHandWritten(snapshot, place.kind, other.object, live))
+        return `${title}: a plan cannot judge hand-written BGP${hint}`;
+      skipped.push(titleOf(place));
+    }
     const problem = managedNamespaceOf(other)?.problem;
     if (problem !== undefined) return `${title}: its namespace is invalid: ${problem}`;
     const command = renderingOf(other, paths);
     return command === undefined ? [] : `${title}; ${command}`;
   });
+  return { gaps, skipped };
 }
+
+const MAX_NAMED_SKIPS: number = 20;
+
+export const skippedText = (objects: readonly string[]): string =>
+  `not judged: ${list(objects, MAX_NAMED_SKIPS)}. Flux skips such a file, but kubectl applies it. ` +
+  "Before you use kubectl, plan a copy without Flux's setting ssa or reconcile";
 
 /** How to get the objects that this one stands for; undefined = none of them is ours. */
 function renderingOf(other: Other, paths: readonly string[]): string | undefined {

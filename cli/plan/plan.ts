@@ -31,7 +31,7 @@ import { type Changes, makeChanges } from './changes.ts';
 import { type Doubt, doubtOf } from './doubt.ts';
 import { Draft } from './draft.ts';
 import { type Files, parseFiles } from './file.ts';
-import { leftOut } from './left-out.ts';
+import { leftOut, skippedText } from './left-out.ts';
 import { liveObjectsOf, type ReadLive } from './live.ts';
 import { namespaceFields, namespaceText } from './namespaces.ts';
 import {
@@ -73,7 +73,7 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   // A plan for a part of the cluster could call a dangerous change safe.
   if (!canPlan(snapshot)) throw incomplete('the watcher has not listed the whole cluster yet');
   const nowMs = terminal.nowMs();
-  const { draft, isIdle, doubtAbout } = await draftOf(snapshot, files, ask, nowMs);
+  const { draft, isIdle, skipped, doubtAbout } = await draftOf(snapshot, files, ask, nowMs);
   const { changed, facts } = draft;
   const withBgp = changed.bgp || (draft.hasBgpConfig && snapshot.knows('components'));
   if (withBgp) requireBgp(snapshot);
@@ -92,7 +92,10 @@ export async function plan(log: Readable, ask: PlanAsk, terminal: Terminal): Pro
   const mayChangeRoutes = unjudgedRouters(snapshot, facts).length > 0;
   if (mayChangeRoutes || (draft.hasBgpConfig && !withBgp))
     notes.push('the effect on BGP routing is unknown');
-  const unjudged = [...(await leftOut(snapshot, files, names, ask.readLive))];
+  const others = await leftOut(snapshot, files, names, ask.readLive);
+  const allSkipped = [...skipped, ...others.skipped];
+  if (allSkipped.length > 0) notes.push(skippedText(allSkipped));
+  const unjudged = [...others.gaps];
   if (terminal.egressIPGap !== undefined && !isIdle) unjudged.unshift(terminal.egressIPGap);
   notes.push(...unjudged.slice(0, MAX_LEFT_OUT));
   const hasGaps = files.hasGaps || mayChangeRoutes || unjudged.length > 0;
@@ -166,12 +169,20 @@ async function filesOf({
   };
 }
 
+interface Drafted {
+  readonly draft: Draft;
+  /** No change affects an EgressIP. */
+  readonly isIdle: boolean;
+  readonly skipped: readonly string[];
+  readonly doubtAbout: (found: Forecast) => Doubt | undefined;
+}
+
 async function draftOf(
   snapshot: Snapshot,
   { objects }: Files,
   ask: PlanAsk,
   nowMs: number,
-): Promise<{ draft: Draft; isIdle: boolean; doubtAbout: (found: Forecast) => Doubt | undefined }> {
+): Promise<Drafted> {
   const isClaimed = (kind: string): boolean => /^egressip(range|claim)$/i.test(kind);
   const kinds = [...objects, ...ask.delete.map((word) => parseObjectName(word))];
   if (kinds.some(({ kind }) => isClaimed(kind)) && !hasClaims(snapshot))
@@ -180,7 +191,7 @@ async function draftOf(
   const existing = objects.filter((one) => knownOf(draft, one) !== undefined);
   const live = await liveObjectsOf(snapshot, existing, ask.readLive);
   const applying = { nowMs, live, hasFlux: usesFlux(snapshot) };
-  const assumed = applyObjects(draft, objects, applying);
+  const { assumed, skipped } = applyObjects(draft, objects, applying);
   makeChanges(draft, ask);
   const worst = assumed.length === 0 ? undefined : new Draft(snapshot);
   if (worst !== undefined) {
@@ -191,7 +202,7 @@ async function draftOf(
     worst && doubtOf(snapshot, found, worst, assumed, nowMs);
   const possible = [...draft.facts, ...(worst?.facts ?? [])];
   const isIdle = possible.every((fact) => isRepeated(snapshot, fact));
-  return { draft, isIdle, doubtAbout };
+  return { draft, isIdle, skipped, doubtAbout };
 }
 
 /** Whether the fact repeats a node or a namespace, and so affects no EgressIP. */

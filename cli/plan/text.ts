@@ -1,11 +1,12 @@
 /** A plan as text and as JSON. */
 import { stoppedText } from '../../analysis/installation.ts';
-import type {
-  AddressChange,
-  BgpPlan,
-  ClaimChange,
-  ObjectChange,
-  Plan,
+import {
+  type AddressChange,
+  type BgpPlan,
+  type ClaimChange,
+  isNetworkChange,
+  type ObjectChange,
+  type Plan,
 } from '../../analysis/plan.ts';
 import type { Problem } from '../../analysis/problems.ts';
 import { BUILT_IN, count, list, NONE, printable } from '../../core/sentences.ts';
@@ -132,7 +133,14 @@ export function bgpText(plan: BgpPlan): string {
   const more = 'More objects follow once sessions are up and OVN-Kubernetes is ready.\n';
   const end = objects.length === 0 ? '' : more;
   const written = rows.length === 0 ? '' : table(['OBJECT', 'WHAT', 'BECAUSE'], rows);
-  return `${restartText(plan)}${sessionText(plan)}${head}\n${written}${end}`;
+  return `${restartText(plan)}${networkText(plan)}${sessionText(plan)}${head}\n${written}${end}`;
+}
+
+function networkText({ objects, keepsNetwork }: BgpPlan): string {
+  if (keepsNetwork)
+    return 'FRR and route advertisements are on already, so the networking pods do not restart.\n';
+  if (!objects.some(isNetworkChange)) return '';
+  return 'The change of network/cluster may restart the networking pods. Use a maintenance window.\n';
 }
 
 function restartText({ restarts }: BgpPlan): string {

@@ -11,6 +11,7 @@ import { parseFiles } from '../../cli/plan/file.ts';
 import { plan, type PlanAsk } from '../../cli/plan/plan.ts';
 import { bgpText } from '../../cli/plan/text.ts';
 import { Failure } from '../../cli/shared/failure.ts';
+import { canonicalJson } from '../../core/json.ts';
 import { BgpBench } from '../services/bgp/bench.ts';
 import { givenConfig, givenRouting, zones3 } from '../services/bgp/givens.ts';
 import { changeNode, routed } from '../services/bgp/routed.ts';
@@ -107,6 +108,39 @@ spec:
     const beside = planned(await field(), file);
     assert.match(beside, /^bgpcloudconfiguration\/cluster +– → Degraded +spec\.platform differs/m);
     assert.doesNotMatch(beside, /Nested/);
+  });
+
+  describe('for a first config', () => {
+    const file = configYaml(zoneYaml('a', '10.0.1.47'));
+    const clusterNetwork = [{ cidr: '10.128.0.0/14', hostPrefix: 23 }];
+    const switchedOn = {
+      additionalRoutingCapabilities: { providers: ['FRR'] },
+      defaultNetwork: { ovnKubernetesConfig: { routeAdvertisements: 'Enabled' } },
+    };
+    const withNetwork = (spec: object): BgpBench => {
+      const bench = BgpBench.withNodes('a');
+      bench.put('Network', 'cluster', { spec: canonicalJson({ clusterNetwork, ...spec }) });
+      return bench;
+    };
+
+    it('says that the Network changes if FRR is off', () => {
+      const text = planned(withNetwork({}), file);
+      assert.match(text, /^network\/cluster +changed: spec\.additionalRoutingCapabilities, /m);
+      assert.match(text, /maintenance window/);
+      assert.doesNotMatch(text, /clusterNetwork/);
+    });
+
+    it('says that no pod restarts if FRR is on', () => {
+      const text = planned(withNetwork(switchedOn), file);
+      assert.match(text, /the networking pods do not restart/);
+      assert.doesNotMatch(text, /network\/cluster|maintenance window/);
+    });
+
+    it('says neither without a network operator, nor for a later edit', async () => {
+      const upstream = BgpBench.withNodes('a', ['networks']);
+      for (const bench of [upstream, await field()])
+        assert.doesNotMatch(planned(bench, file), /networking pods/);
+    });
   });
 
   it('shows which objects a new network needs', async () => {

@@ -16,24 +16,31 @@ export interface FrrInstallation {
   readonly configurations: readonly KubeObject[] | undefined;
 }
 
+async function listedIn(
+  objects: Objects,
+  collection: Collection,
+): Promise<readonly KubeObject[] | undefined> {
+  const listing = await objects.list(collection);
+  return Array.isArray(listing) ? listing : undefined;
+}
+
+export const frrConfigurationsIn = (objects: Objects): Promise<FrrInstallation['configurations']> =>
+  listedIn(objects, withFrrIn('', kinds.FRRConfiguration).collection);
+
 export async function findFrr(objects: Objects, given: string = ''): Promise<FrrInstallation> {
-  const listed = async (collection: Collection): Promise<readonly KubeObject[] | undefined> => {
-    const listing = await objects.list(collection);
-    return Array.isArray(listing) ? listing : undefined;
-  };
-  const configurations = await listed(withFrrIn('', kinds.FRRConfiguration).collection);
+  const configurations = await frrConfigurationsIn(objects);
   if (given !== '') return { namespace: given, isCertain: true, configurations };
   const used = (configurations ?? []).map(namespaceNameOf).filter(Boolean);
   const candidates = [...new Set([...FRR_NAMESPACES, ...used])].slice(0, MAX_NAMESPACES);
   const firstWith = async (kind: keyof typeof kinds, query = ''): Promise<string | undefined> => {
     const found = await Promise.all(
-      candidates.map((name) => listed(withFrrIn(name, kinds[kind]).collection + query)),
+      candidates.map((name) => listedIn(objects, withFrrIn(name, kinds[kind]).collection + query)),
     );
     return candidates.find((_, index) => (found[index] ?? []).length > 0);
   };
   const certain =
     (await firstWith('BGPSessionState')) ??
-    (isDeployedBy(await listed(OPERATOR_NETWORKS)) ? FRR_NAMESPACE : undefined) ??
+    (isDeployedBy(await listedIn(objects, OPERATOR_NETWORKS)) ? FRR_NAMESPACE : undefined) ??
     (await firstWith('Pod', '?labelSelector=app%3Dfrr-k8s'));
   const namespace = certain ?? (await firstWith('FRRConfiguration')) ?? FRR_NAMESPACE;
   return { namespace, isCertain: certain !== undefined, configurations };

@@ -31,7 +31,7 @@ import {
 import { exit, Failure } from '../failure.ts';
 import { platformOf } from '../platform.ts';
 import { DUMP_ADVICE, egressIPGapText, NO_EGRESSIP_ADVICE } from './advice.ts';
-import { findFrr, type FrrInstallation } from './frr.ts';
+import { findFrr, frrConfigurationsIn, type FrrInstallation } from './frr.ts';
 import type { Objects } from './objects.ts';
 import { requireSupported } from './supported.ts';
 
@@ -70,10 +70,10 @@ export async function surveyOf(objects: Objects, frrIn: string | undefined): Pro
     ].map(reader.read),
   );
   const advertises = routed.some((one) => one !== undefined && one.length > 0);
-  const onlyPeers =
-    !advertises &&
-    egressIPs === undefined &&
-    Boolean((await findFrr(objects, frrIn)).configurations?.length);
+  const configurations = await frrConfigurationsIn(objects);
+  // A plan compares its files with these, also where no network is advertised.
+  if (configurations !== undefined) reader.raw.set(FRRConfiguration.plural, configurations);
+  const onlyPeers = !advertises && egressIPs === undefined && Boolean(configurations?.length);
   const isRouted = advertises || onlyPeers;
   await requireSupported(objects, nodes ?? [], egressIPs ?? []);
   if (nodes === undefined) throw reader.lacks(NODES);
@@ -194,7 +194,6 @@ async function readRouting(reader: Reader, given: string | undefined): Promise<F
   if (reader.lists.get(ADVERTISEMENTS)?.length)
     await reader.read(diagnosticKinds.FRRNodeState.collection);
   if (configurations !== undefined) {
-    reader.raw.set(FRRConfiguration.plural, configurations);
     reader.unknown.delete(FRRConfiguration.plural);
     reader.known.add(FRRConfiguration.plural);
   }

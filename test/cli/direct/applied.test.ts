@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { LAST_APPLIED } from '../../../core/annotations.ts';
 import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftovers.ts';
 import { advertisements } from './fabric.ts';
-import { node, objectOf, said } from './hand-written.ts';
+import { frrObject, node, objectOf, said } from './hand-written.ts';
 
 const writer = (manager: string, operation: string, fieldsV1: object) => ({
   manager,
@@ -42,12 +42,14 @@ const egressIP = (matchLabels: object, metadata = {}) =>
     metadata,
   );
 
-async function gate(objects: readonly object[], file: object) {
+const gate = (objects: readonly object[], file: object) => gateOn([node(1), ...objects], file);
+
+async function gateOn(objects: readonly object[], file: object) {
   const folder = temporaryFolder();
   try {
     writeFileSync(join(folder, 'file.json'), JSON.stringify(file));
     const line = `plan --fail-on problem -f ${folder}`;
-    const { code, out, err } = await said([node(1), ...objects], line);
+    const { code, out, err } = await said(objects, line);
     return { code, text: out + err };
   } finally {
     removeFolder(folder);
@@ -160,5 +162,112 @@ describe('a selector that is applied on the server', () => {
     const cluster = [namespace(), egressIP({ team: 'web' }), live];
     assert.equal((await gate(cluster, advertisements({ nodeSelector }))).code, 0);
     assert.equal((await gate(cluster, advertisements({ nodeSelector: {} }))).code, 3);
+  });
+});
+
+describe('an unchanged FRRConfiguration', () => {
+  const routers = [{ asn: 65001 }];
+  const file = frrObject('FRRConfiguration', 'uplink', { spec: { bgp: { routers } } });
+  const cluster = [namespace(), egressIP({ team: 'web' })];
+
+  it('passes although another client has added a field inside its spec.bgp', async () => {
+    const fields = { 'f:spec': { 'f:bgp': { 'f:routers': {} } } };
+    const managedFields = [writer('kustomize-controller', 'Apply', fields)];
+    const spec = { bgp: { routers, bfdProfiles: [{ name: 'fast' }] } };
+    const live = { ...file, spec, metadata: { ...Object(file).metadata, managedFields } };
+    const { code, text } = await gate([...cluster, advertisements(), live], file);
+    assert.equal(code, 0, text);
+  });
+
+  it('passes if the dump has no RouteAdvertisements, unlike a changed one', async () => {
+    const changed = { ...file, spec: { bgp: { routers: [{ asn: 65002 }] } } };
+    assert.equal((await gate([...cluster, file], file)).code, 0);
+    assert.equal((await gate([...cluster, file], changed)).code, 3);
+    assert.equal((await gate(cluster, file)).code, 3);
+  });
+});
+
+describe('a file that tells Flux to skip it', () => {
+  const settings = [
+    { 'kustomize.toolkit.fluxcd.io/reconcile': 'disabled' },
+    { 'kustomize.toolkit.fluxcd.io/ssa': 'Ignore' },
+    { 'kustomize.toolkit.fluxcd.io/ssa': 'IfNotPresent' },
+  ];
+  const byFlux = writer('kustomize-controller', 'Apply', { 'f:spec': { 'f:egressIPs': {} } });
+  const byKubectl = writer('kubectl-create', 'Update', { 'f:spec': { '.': {} } });
+  const withMetadata = (object: object, more: object) => ({
+    ...object,
+    metadata: { ...Object(object).metadata, ...more },
+  });
+
+  const subjects = {
+    'egressip/web': {
+      live: egressIP({ team: 'web' }),
+      harmful: egressIP({ team: 'nobody' }),
+      code: 2,
+    },
+    'namespace/web': {
+      live: namespace(),
+      harmful: namespace(undefined, {}, { team: 'nobody' }),
+      code: 2,
+    },
+    'node/n1': {
+      live: node(1),
+      harmful: withMetadata(node(1), { labels: { 'k8s.ovn.org/egress-assignable': null } }),
+      code: 2,
+    },
+    'routeadvertisements/out': {
+      live: advertisements(),
+      harmful: advertisements({ targetVRF: 'auto' }),
+      code: 3,
+    },
+  };
+
+  for (const [title, { live, harmful, code }] of Object.entries(subjects)) {
+    const planned = (inCluster: object, inFile: object) => {
+      const others = [node(1), namespace(), egressIP({ team: 'web' })].filter(
+        (one) => Object(one).kind !== Object(live).kind,
+      );
+      const file = withMetadata(harmful, { managedFields: undefined, ...inFile });
+      return gateOn([...others, withMetadata(live, inCluster)], file);
+    };
+
+    for (const annotations of settings) {
+      const [key = '', value] = Object.entries(annotations).flat();
+      const fromGit = { annotations, uid: undefined };
+
+      it(`is judged as an export, as a copy and without Flux: ${title}, ${value}`, async () => {
+        const byHand = writer('kubectl-annotate', 'Update', {
+          'f:metadata': { 'f:annotations': { [`f:${key}`]: {} } },
+        });
+        const repaired = {
+          annotations: { ...Object(live).metadata.annotations, ...annotations },
+          managedFields: [byFlux, byHand],
+        };
+        for (const said of [
+          await planned({ managedFields: [byFlux] }, { annotations }),
+          await planned(repaired, fromGit),
+          await planned({ managedFields: [byKubectl] }, fromGit),
+        ])
+          assert.equal(said.code, code, said.text);
+      });
+
+      it(`is named as not judged if only Flux gets it: ${title}, ${value}`, async () => {
+        const said = await planned({ managedFields: [byFlux] }, fromGit);
+        assert.equal(said.code, 0, said.text);
+        assert.match(said.text, new RegExp(`^WARNING +not judged: ${title}\\. Flux skips`, 'm'));
+      });
+    }
+  }
+
+  it('may omit a label of a Node that was set by hand, whichever tool gets it', async () => {
+    const byHand = writer('kubectl-label', 'Update', labels('k8s.ovn.org/egress-assignable'));
+    const live = withMetadata(node(1), { managedFields: [byFlux, byHand] });
+    for (const uid of [undefined, 'Node-n1']) {
+      const metadata = { name: 'n1', uid, annotations: settings[2] };
+      const cluster = [live, namespace(), egressIP({ team: 'web' })];
+      const { code, text } = await gateOn(cluster, { apiVersion: 'v1', kind: 'Node', metadata });
+      assert.equal(code, 0, text);
+    }
   });
 });
