@@ -8,7 +8,7 @@ import { type IncidentCause, type Trigger, Triggers } from './incidents/triggers
 import { earliestOf, unwatchedIn } from './incidents/unwatched.ts';
 import { compareNames } from './status.ts';
 
-export { Departures } from './incidents/harm.ts';
+export { Departures, isOnlyAdvice, StatusDepartures } from './incidents/harm.ts';
 export { keptWith, showsLoss } from './incidents/lasting.ts';
 export { HitNamespaces, tellsNamespaces } from './incidents/namespaces.ts';
 export { factsBehind } from './incidents/order.ts';
@@ -75,6 +75,9 @@ export function incidentsOf(
   const ordered = inCausalOrder(events.filter(bearsOnIncidents));
   const triggers = new Triggers(ordered);
   const addresses = new AddressHits(triggers, { sinceMs, statusesSinceMs });
+  // The first report of the way also stands for the time before it.
+  const firstWay = ordered.find(({ event }) => event.kind === 'WayReported');
+  if (firstWay !== undefined) addresses.add(firstWay);
   const sessions = new SessionHits(triggers);
   for (const stored of ordered) {
     addresses.add(stored);

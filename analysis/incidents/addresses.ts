@@ -1,11 +1,17 @@
 /** Follows each address that leaves its node, until the status has it on one again. */
-import { canonicalAddress } from '../../core/address.ts';
 import type { Transition } from '../../core/events/decision.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import type { EgressIP } from '../../core/events/fact.ts';
-import { type Decided, decidedNodes, Departures, isUnassigned } from './harm.ts';
+import {
+  type Decided,
+  decidedNodes,
+  Departures,
+  isOnlyAdvice,
+  isUnassigned,
+  statusNodes,
+} from './harm.ts';
 import { factsBehind, lastFactRead } from './order.ts';
-import type { Trigger, Triggers } from './triggers.ts';
+import { MAX_WRITE_DELAY_MS, type Move, type Trigger, type Triggers } from './triggers.ts';
 
 export interface HitAddress {
   readonly trigger: Trigger;
@@ -19,7 +25,7 @@ export interface HitAddress {
    * `Removed`: it left the spec before it had a node again.
    */
   readonly state: 'Waiting' | 'NoNode' | 'Moved' | 'Restored' | 'Removed';
-  /** When Sluice decided that it leaves, or in assist saw it leave. */
+  /** When Sluice decided that it leaves, or saw it leave. */
   readonly leftMs: number;
   /** Undefined = it still waits, or has no node. */
   readonly endMs?: number;
@@ -50,7 +56,12 @@ interface Tracked {
   inStatus?: Place;
   /** The sequence of the fact that first showed it there. */
   statusSequence?: number;
+  /** Its last decision was only advice, and the status has not followed it. */
+  hasOpenAdvice?: boolean;
 }
+
+/** A status lacks an address for a moment while it moves, and on a cloud for some seconds. */
+const MAX_MOVE_MS: number = 30_000;
 
 export interface StatusKnowledge {
   /** Earlier statuses may be missing among the events. */
@@ -63,6 +74,8 @@ export interface StatusKnowledge {
  * In an ordinary move from a to b, the decision sets `underWay` to the departure from a, and
  * `decided` to b. The next status sets `inStatus` to b, and `#settle` ends the departure. If a
  * second decision takes the address from b before that status, its departure waits in `early`.
+ *
+ * While decisions are only advice, the statuses alone begin and end a departure (`#followStatus`).
  */
 export class AddressHits {
   readonly #triggers: Triggers;
@@ -73,7 +86,7 @@ export class AddressHits {
   /** By EgressIP, the addresses of its last known spec. */
   readonly #requested = new Map<string, ReadonlySet<string>>();
   readonly #ended: HitAddress[] = [];
-  #isShadow = false;
+  #isOnlyAdvice = false;
 
   constructor(triggers: Triggers, knowledge: StatusKnowledge) {
     this.#triggers = triggers;
@@ -84,15 +97,35 @@ export class AddressHits {
   add(stored: StoredEvent): void {
     const { event, atMs } = stored;
     const departures = this.#departures.in(event);
-    if (event.kind === 'EgressIPDecided') this.#decide(stored, event, departures);
+    if (event.kind === 'EgressIPDecided' && this.#isOnlyAdvice) this.#noteAdvice(event, atMs);
+    else if (event.kind === 'EgressIPDecided') this.#decide(stored, event, departures);
     if (event.kind === 'EgressIPObserved') this.#observe(event.egressIP, stored);
     if (event.kind === 'EgressIPDeleted') this.#removeExcept(event.name, new Set(), atMs);
-    if (event.kind === 'WayReported') this.#isShadow = event.mode === 'shadow';
+    if (event.kind === 'WayReported') this.#changeWay(isOnlyAdvice(event));
+  }
+
+  #changeWay(isAdvice: boolean): void {
+    if (isAdvice === this.#isOnlyAdvice) return;
+    this.#isOnlyAdvice = isAdvice;
+    for (const tracked of this.#allTracked()) {
+      const { underWay, decided, inStatus } = tracked;
+      const hasNoNode = inStatus?.node === '';
+      tracked.underWay = underWay && hasNoNode ? { ...underWay, wasRefused: true } : undefined;
+      tracked.early = undefined;
+      tracked.hasOpenAdvice = Boolean(decided && inStatus?.node && inStatus.node !== decided.node);
+    }
+  }
+
+  #allTracked(): IteratorObject<Tracked> {
+    return this.#tracked.values().flatMap((own) => own.values());
+  }
+
+  #followsStatus({ hasOpenAdvice }: Tracked): boolean {
+    return this.#isOnlyAdvice || hasOpenAdvice === true;
   }
 
   get all(): readonly HitAddress[] {
-    const all = this.#tracked.values().flatMap((own) => own.values());
-    const open = all.flatMap((tracked) => {
+    const open = this.#allTracked().flatMap((tracked) => {
       const { egressIP, address } = tracked;
       const hit = this.#openHitOf(tracked);
       return hit === undefined ? [] : [{ egressIP, address, ...hit, to: '' }];
@@ -100,12 +133,13 @@ export class AddressHits {
     return [...this.#ended, ...open];
   }
 
-  #openHitOf({ underWay, decided, inStatus }: Tracked): OpenHit | undefined {
-    // In shadow mode no decision is carried out, so nothing waits for one.
-    if (underWay === undefined || this.#isShadow) return inStatus && this.#strandedOn(inStatus);
+  #openHitOf(tracked: Tracked): OpenHit | undefined {
+    const { underWay, decided, inStatus } = tracked;
+    if (underWay === undefined) return inStatus && this.#strandedOn(inStatus);
     const { trigger, from, leftMs, isRequested, wasRefused } = underWay;
     if (!isRequested) return undefined;
-    if (wasRefused && !decided?.node) return { trigger, from, leftMs, state: 'NoNode' };
+    const hasNoNode = this.#followsStatus(tracked) || (wasRefused && !decided?.node);
+    if (hasNoNode) return { trigger, from, leftMs, state: 'NoNode' };
     const { statusesSinceMs } = this.#knowledge;
     const mayHaveArrived = !inStatus && (decided?.sinceMs ?? leftMs) < statusesSinceMs;
     return mayHaveArrived ? undefined : { trigger, from, leftMs, state: 'Waiting' };
@@ -124,6 +158,13 @@ export class AddressHits {
     return tracked;
   }
 
+  #noteAdvice(decision: Decided, atMs: number): void {
+    for (const [address, node] of decidedNodes(decision)) {
+      const tracked = this.#trackedOf(decision.name, address);
+      tracked.decided = placeAfter(tracked.decided, node, atMs);
+    }
+  }
+
   #decide(stored: StoredEvent, decision: Decided, departures: readonly Transition[]): void {
     const { name, followed } = decision;
     for (const transition of departures) this.#depart(stored, decision, transition);
@@ -137,6 +178,8 @@ export class AddressHits {
     for (const [address, node] of decidedNodes(decision)) {
       const tracked = this.#trackedOf(name, address);
       tracked.decided = placeAfter(tracked.decided, node, stored.atMs);
+      if (tracked.hasOpenAdvice && tracked.inStatus?.node !== node) continue;
+      tracked.hasOpenAdvice = false;
       const isUnseen = isCarriedOut && node !== '' && tracked.inStatus?.node !== node;
       this.#settle(tracked, isUnseen ? tracked.decided : tracked.inStatus);
     }
@@ -146,6 +189,8 @@ export class AddressHits {
     const { address, from, because: reason } = transition;
     if (this.#requested.get(name)?.has(address) === false) return;
     const tracked = this.#trackedOf(name, address);
+    // The address has never been on the node that this decision takes it from.
+    if (tracked.hasOpenAdvice) return;
     const elsewhere = tracked.inStatus?.node === from ? undefined : tracked.inStatus;
     const leftMs = (followed && elsewhere?.sinceMs) ?? stored.atMs;
     const move = {
@@ -154,11 +199,7 @@ export class AddressHits {
       linked: factsBehind(stored),
       isFollowed: !!followed,
     };
-    // The built-in controller may see a change of a node before the watcher does.
-    const trigger =
-      this.#triggers.ofMove(move, leftMs) ??
-      this.#triggers.ofMove(move, stored.atMs) ??
-      ({ cause: 'Other', object: `egressip/${name}`, atMs: leftMs, reason } as const);
+    const trigger = this.#triggerOf(move, leftMs, stored.atMs, reason);
     const departure = { trigger, from, leftMs, wasRefused: false, isRequested: false };
     tracked.decided = { node: '', sinceMs: stored.atMs };
     // If the assigner's clock is ahead, the status that follows its decision seems to precede it.
@@ -167,17 +208,40 @@ export class AddressHits {
     else tracked.underWay = departure;
   }
 
-  #observe({ name, addresses, items }: EgressIP, { atMs, sequence }: StoredEvent): void {
-    const requested = new Set(addresses.map(canonicalAddress));
-    this.#removeExcept(name, requested, atMs);
-    const byAddress = Map.groupBy(items, ({ egressIP }) => canonicalAddress(egressIP));
-    for (const address of requested) {
-      const tracked = this.#trackedOf(name, address);
-      const node = byAddress.get(address)?.[0]?.node ?? '';
-      if (tracked.inStatus?.node !== node) tracked.statusSequence = sequence;
-      tracked.inStatus = placeAfter(tracked.inStatus, node, atMs);
-      this.#settle(tracked, tracked.inStatus);
+  /** The built-in controller may see a change of a node before the watcher, up to `latestMs`. */
+  #triggerOf(move: Move, leftMs: number, latestMs: number, reason: string = ''): Trigger {
+    const object = `egressip/${move.egressIP}`;
+    const known = this.#triggers.ofMove(move, leftMs) ?? this.#triggers.ofMove(move, latestMs);
+    return known ?? { cause: 'Other', object, atMs: leftMs, reason };
+  }
+
+  #observe(egressIP: EgressIP, { atMs, sequence }: StoredEvent): void {
+    const nodes = statusNodes(egressIP);
+    this.#removeExcept(egressIP.name, new Set(nodes.keys()), atMs);
+    for (const [address, node] of nodes) {
+      const tracked = this.#trackedOf(egressIP.name, address);
+      const before = tracked.inStatus;
+      if (before?.node !== node) tracked.statusSequence = sequence;
+      tracked.inStatus = placeAfter(before, node, atMs);
+      if (this.#followsStatus(tracked)) this.#followStatus(tracked, before?.node, tracked.inStatus);
+      else this.#settle(tracked, tracked.inStatus);
     }
+  }
+
+  /** `from` is the node in the status before. */
+  #followStatus(tracked: Tracked, from: string | undefined, place: Place): void {
+    const { node, sinceMs: atMs } = place;
+    if (from && from !== node) {
+      const move = { node: from, egressIP: tracked.egressIP, linked: [], isFollowed: true };
+      const trigger = this.#triggerOf(move, atMs, atMs + MAX_WRITE_DELAY_MS);
+      tracked.underWay = { trigger, from, leftMs: atMs, wasRefused: false, isRequested: true };
+    }
+    const { underWay } = tracked;
+    if (underWay === undefined || node === '') return;
+    underWay.wasRefused ||= atMs - underWay.leftMs > MAX_MOVE_MS;
+    this.#arrive(tracked, underWay, place);
+    tracked.underWay = undefined;
+    if (node === tracked.decided?.node) tracked.hasOpenAdvice = false;
   }
 
   /** Ends the departure that is under way, if the address has arrived at this place. */

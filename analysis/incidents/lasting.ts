@@ -1,7 +1,7 @@
 /** Which events from before a period are needed for the incidents that go on into it. */
 import type { Event, StoredEvent } from '../../core/events/event.ts';
 import { failuresIn } from '../../core/node-conditions.ts';
-import { isSessionDown, isUnassigned } from './harm.ts';
+import { isSessionDown, isUnassigned, statusNodes } from './harm.ts';
 
 /** Of the events that show a loss, so many of the first are kept. */
 const MAX_KEPT_LOSSES: number = 8;
@@ -9,6 +9,10 @@ const MAX_KEPT_LOSSES: number = 8;
 /** As the last event of its subject, it shows that an address, session or node is still lost. */
 export function showsLoss(event: Event): boolean {
   if (event.kind === 'SessionObserved') return isSessionDown(event.session);
+  if (event.kind === 'EgressIPObserved')
+    return statusNodes(event.egressIP)
+      .values()
+      .some((node) => node === '');
   if (event.kind !== 'EgressIPDecided') return failuresIn(event).some(({ isSo }) => isSo);
   return event.refusals.some((refusal) => refusal.previous !== '' && isUnassigned(refusal));
 }

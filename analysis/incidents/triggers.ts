@@ -45,6 +45,8 @@ interface Period extends Trigger {
   untilMs: number;
   /** The log also has the time before it. */
   readonly isChange: boolean;
+  /** Of a failure: only the agent is known to be silent, and not the node itself. */
+  readonly isOnlyAgent?: boolean;
 }
 
 /** The built-in controller may act on a change this long after it was undone. */
@@ -54,12 +56,12 @@ const MAX_REACTION_MS: number = 60_000;
 const MAX_GAP_MS: number = 1_000;
 
 /** The built-in controller's write may arrive this long after a silent agent has returned. */
-const MAX_WRITE_DELAY_MS: number = 2_000;
+export const MAX_WRITE_DELAY_MS: number = 2_000;
 
 /** The key of the periods of the BGP config, whichever API it has. */
 const CONFIG: string = 'config';
 
-interface Move {
+export interface Move {
   /** The node that the address has left. */
   readonly node: string;
   readonly egressIP: string;
@@ -97,12 +99,12 @@ export class Triggers {
     const lasting = recent.filter(({ untilMs }) => untilMs > atMs);
     // In assist, Sluice itself relabels a failed or drained node, so a new label counts last.
     return (
-      lasting.findLast(is('NodeFailed')) ??
+      beginningOf(lasting.findLast(is('NodeFailed'))) ??
       lasting.findLast(is('NodeDeleted')) ??
       lasting.findLast(is('NodeDrained')) ??
       edits.findLast(isLinked) ??
       (isFollowed ? this.#suspicionAt(node, atMs) : undefined) ??
-      recent.findLast(is('NodeFailed', 'NodeDeleted', 'NodeDrained')) ??
+      beginningOf(recent.findLast(is('NodeFailed', 'NodeDeleted', 'NodeDrained'))) ??
       recent.findLast(isLinked) ??
       recent.at(-1)
     );
@@ -126,7 +128,7 @@ export class Triggers {
   /** The failure that the node still has, if the log shows its beginning. */
   lastingFailureOf(node: string): Trigger | undefined {
     const failure = this.#periods.get(`node/${node}`)?.findLast(is('NodeFailed'));
-    return failure?.untilMs === Infinity && failure.isChange ? failure : undefined;
+    return failure?.untilMs === Infinity && failure.isChange ? beginningOf(failure) : undefined;
   }
 
   /**
@@ -184,6 +186,7 @@ export class Triggers {
       isChange,
       maintenance,
       suspicion,
+      isOnlyAgent: event.kind === 'ReachabilityObserved' && event.host !== undefined,
     });
   }
 
@@ -254,6 +257,10 @@ export class Triggers {
     this.#periods.set(key, periods);
   }
 }
+
+/** The verdict on a silent agent takes many seconds, so its failure counts from the first probe. */
+const beginningOf = (period: Period | undefined): Trigger | undefined =>
+  (period?.isOnlyAgent ? period.suspicion : undefined) ?? period;
 
 function maintenanceOf(node: Node | undefined): Maintenance | undefined {
   if (node?.drainReason && node.drainReason !== 'cordon') return 'drained';

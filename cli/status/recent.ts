@@ -106,15 +106,23 @@ function unreadText({ readSinceMs, logSinceMs }: Found, sinceMs: number, nowMs: 
   return `the log begins at ${moment(logSinceMs, nowMs)}, so earlier incidents are unknown`;
 }
 
-/** One text for each of the newest incidents, and one for the rest. */
+/** One text for each shown incident, and one for the rest. Those that go on are chosen first. */
 export function recentTexts({ incidents, unknown }: Recent, nowMs: number): readonly string[] {
-  const shown = incidents.slice(0, MAX_SHOWN).sort((a, b) => (a.start < b.start ? 1 : -1));
+  const byUrgency = [...incidents.filter(goesOn), ...incidents.filter((one) => !goesOn(one))];
+  const shown = byUrgency.slice(0, MAX_SHOWN).sort((a, b) => (a.start < b.start ? 1 : -1));
   const texts = shown.map((one) => incidentLine(one, nowMs) + hintOf(one));
-  const more = incidents.length - shown.length;
-  const others = `${unknown === '' ? '' : 'at least '}${count(more, 'other incident')}`;
-  if (more > 0) return [...texts, `and ${others}. See: sluice history`];
+  const more = byUrgency.slice(MAX_SHOWN);
+  const others = `${unknown === '' ? '' : 'at least '}${count(more.length, 'other incident')}`;
+  if (more.length > 0) return [...texts, `and ${others}${lastingText(more)}. See: sluice history`];
   // An incident that says "at least" has said it.
   return unknown === '' || shown.some(({ atLeast }) => atLeast) ? texts : [...texts, unknown];
+}
+
+const goesOn = ({ end }: IncidentRecord): boolean => end === undefined;
+
+function lastingText(incidents: readonly IncidentRecord[]): string {
+  const { length } = incidents.filter(goesOn);
+  return length === 0 ? '' : `, of which ${count(length, 'goes on', 'go on')}`;
 }
 
 function hintOf({ objects: [object = '', ...others], addresses }: IncidentRecord): string {

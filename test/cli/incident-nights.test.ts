@@ -11,6 +11,7 @@ import { incidentsUntil } from '../../cli/ui/incidents.ts';
 import type { Live } from '../../cli/ui/live.ts';
 import { EGRESSIPS, NAMESPACES, NODES } from '../../core/kinds.ts';
 import { moment } from '../../core/sentences.ts';
+import { wayOf } from '../../core/ways.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { select } from '../worlds/assist.ts';
 import { names, Site, type WayName } from './incident-world.ts';
@@ -140,6 +141,110 @@ describe('the morning report', () => {
     assert.match((await summaries()).join(), /^worker-4 was reported NotReady: 25 /);
   });
 
+  it('shows one that goes on before three newer ones that have ended', async () => {
+    const world = await begin('a takeover', 'worker-1');
+    for (const name of names.slice(0, 5)) {
+      select(world, name, 'typo', false);
+      await world.advance(2 * MINUTE);
+      if (name === 'web-1') continue;
+      world.patch(`${EGRESSIPS}/${name}`, { spec: { egressNodeSelector: null } });
+      await world.advance(MINUTE);
+    }
+    assert.equal(world.nodesOf('web-1'), '');
+    const heads = (await site.recent()).map((line) => /web-\d|and \d other.*\./.exec(line)?.[0]);
+    assert.deepEqual(heads, ['web-5', 'web-4', 'web-1', 'and 2 other incidents.']);
+    const { incidents }: Report = JSON.parse((await site.status({ output: 'json' })).text);
+    const order = incidents.map(({ objects }) => objects.join().at(-1));
+    assert.deepEqual(order, ['5', '4', '3', '2', '1']);
+  });
+
+  it('counts those that go on and are not shown', async () => {
+    const world = await begin('a takeover', 'worker-1');
+    for (const name of names.slice(0, 4)) {
+      select(world, name, 'typo', false);
+      await world.advance(2 * MINUTE);
+    }
+    assert.match((await site.recent()).at(-1) ?? '', /^and 1 other incident, of which 1 goes on/);
+  });
+
+  describe('where nobody carries out the decisions', () => {
+    async function drainBriefly(way: WayName) {
+      const world = await begin(way, 'worker-1');
+      world.drain('worker-4');
+      await world.advance(5_000);
+      world.drain('worker-4', false);
+      await world.advance(2 * HOUR);
+      assert.equal(site.on('worker-4'), names.length);
+      assert.deepEqual(await site.incidents(), []);
+      return world;
+    }
+
+    it('times a later death from its own report', async () => {
+      const world = await drainBriefly('bgp-only');
+      world.prober.setReachable('worker-4', false);
+      await site.until(() => site.on('worker-1') === names.length);
+      await world.advance(MINUTE);
+      const told = (await site.incidents()).map(({ summary }) => summary).join();
+      assert.match(told, /^worker-4 stopped answering: 25 addresses moved within [\d.]+ ?s of/);
+    });
+
+    it('lists addresses without a node after days, also from an archive', async () => {
+      const world = await begin('shadow mode');
+      site.setReady('worker-4', false);
+      await world.advance(50 * HOUR);
+      assert.equal(site.on(''), names.length);
+      const sinceMs = world.nowMs - HOUR;
+      for (const { incidents } of [await reportSince(sinceMs), await archivedSince(sinceMs)])
+        assert.match(incidents[0]?.summary ?? '', /NotReady: 25 addresses have no node$/);
+    });
+
+    it('has the moves that a takeover then makes, and no other', async () => {
+      const world = await drainBriefly('shadow mode');
+      await world.builtIn.stop();
+      await world.startAnew(wayOf('confirmed'));
+      await world.advance(10 * MINUTE);
+      const hits = (await site.incidents()).flatMap(({ addresses }) => addresses);
+      assert.equal(site.on('worker-1'), names.length);
+      assert.deepEqual(
+        hits.map(({ from, to, state }) => `${from} ${to} ${state}`),
+        names.map(() => 'worker-4 worker-1 Moved'),
+      );
+    });
+
+    it('has nothing when assist then begins, but the next move', async () => {
+      const world = await drainBriefly('bgp-only');
+      await world.stop();
+      Object.assign(world.settings, { beside: 'assist' });
+      await world.startAnew(wayOf('assist'));
+      await world.advance(10 * MINUTE);
+      assert.equal(site.on('worker-4'), names.length);
+      assert.deepEqual(await site.incidents(), []);
+      world.drain('worker-4');
+      await site.until(() => site.on('worker-1') === names.length);
+      await world.advance(MINUTE);
+      const told = (await site.incidents()).map(({ summary }) => summary).join();
+      assert.match(told, /^worker-4 was drained: 25 addresses moved within [\d.]+ s of the drain$/);
+    });
+  });
+
+  for (const way of ['assist', 'a takeover', 'bgp-only'] as const)
+    it(`in ${way}, begins with the first failed probe of a silent agent`, async () => {
+      // OVN-Kubernetes probes every five seconds, so its move comes before or after the verdict.
+      for (let delayMs = 0; delayMs < 5_000; delayMs += 500) {
+        site = new Site(way, 1);
+        const { world } = await site.start('worker-1');
+        await world.advance(delayMs);
+        const silentMs = world.nowMs;
+        world.prober.setReachable('worker-4', 'host');
+        await site.until(() => site.on('worker-1') === 1);
+        await world.advance(MINUTE);
+        const [incident] = await site.incidents();
+        const lateMs = Date.parse(incident?.start ?? '') - silentMs;
+        assert.ok(lateMs >= 0 && lateMs <= 3_000, `it begins ${lateMs} ms after the silence`);
+        await world.end();
+      }
+    });
+
   describe('on a silent agent in assist', () => {
     async function silenceAgent(node: string, ms: number) {
       site.world.prober.setReachable(node, 'host');
@@ -173,6 +278,17 @@ describe('the morning report', () => {
       await silenceAgent('worker-4', 200);
       assert.equal(site.on('worker-4'), names.length);
       assert.deepEqual(await summaries(), []);
+    });
+
+    it('does not blame a later move on a silence that has ended', async () => {
+      const world = await begin('assist', 'worker-1');
+      await silenceAgent('worker-4', 2_500);
+      assert.equal(site.on('worker-4'), names.length);
+      const items = [{ egressIP: '10.0.1.1', node: 'worker-1' }];
+      world.patch(`${EGRESSIPS}/web-1`, { status: { items } });
+      await world.advance(MINUTE);
+      const causes = (await site.incidents()).map(({ cause }) => cause);
+      assert.deepEqual(causes, ['Other']);
     });
 
     it('blames a label that is removed meanwhile', async () => {

@@ -12,8 +12,9 @@ import { INFRASTRUCTURES, NODES } from '../../core/kinds.ts';
 import { wayOf } from '../../core/ways.ts';
 import { readiness } from '../../dev/cluster/objects.ts';
 import { SimulatedCloud } from '../../simulation/cloud.ts';
+import { answer } from '../services/publisher/harness.ts';
 import { assistWorld } from '../worlds/assist.ts';
-import { begin, wayWorld } from '../worlds/ways.ts';
+import { begin, MANAGER, managerObject, managersIn, wayWorld } from '../worlds/ways.ts';
 import { labelled, World } from '../worlds/world.ts';
 import { logOf, screenAt } from './stage.ts';
 
@@ -29,15 +30,38 @@ export const ways = {
   'assist on a cloud': () => assistWorld({ cloud: new SimulatedCloud({ delayMs: 4_000 }) }),
 };
 
-export type WayName = keyof typeof ways;
+/** The built-in controller assigns, and Sluice does not steer it. */
+export const idleWays = {
+  'bgp-only': () => wayWorld(wayOf('never')),
+  'no way': () => besideManager(wayWorld(wayOf('ask'))),
+  'shadow mode': () => wayWorld(wayOf('ask', 'shadow')),
+  'assist in shadow mode': () => assistWorld({ way: wayOf('assist', 'shadow') }),
+  'bgp-only on a cloud': () =>
+    wayWorld(
+      wayOf('never'),
+      {},
+      (options) => new World({ ...options, cloud: new SimulatedCloud({ delayMs: 4_000 }) }),
+    ),
+};
+
+function besideManager(world: World): World {
+  const path = `${managersIn('openshift-ovn-kubernetes')}/${MANAGER}`;
+  world.answers.set(path, answer(200, managerObject(true)));
+  return world;
+}
+
+export type WayName = keyof typeof ways | keyof typeof idleWays;
 
 export class Site {
   readonly world: World;
   readonly #way: WayName;
 
-  constructor(way: WayName) {
+  readonly names: readonly string[];
+
+  constructor(way: WayName, egressIPs = names.length) {
     this.#way = way;
-    this.world = ways[way]();
+    this.names = names.slice(0, egressIPs);
+    this.world = { ...ways, ...idleWays }[way]();
   }
 
   /** The node `worker-4` has all addresses. The spare nodes join when those are placed. */
@@ -51,9 +75,9 @@ export class Site {
     if (this.#way === 'pools') await begin(world);
     else world.start();
     await world.advance(15_000);
-    for (const [index, name] of names.entries()) world.egressIP(name, [`10.0.1.${index + 1}`]);
+    for (const [index, name] of this.names.entries()) world.egressIP(name, [`10.0.1.${index + 1}`]);
     await world.advance(30_000);
-    assert.equal(this.on('worker-4'), names.length);
+    assert.equal(this.on('worker-4'), this.names.length);
     for (const spare of spares) this.addNode(spare);
     await world.advance(120_000);
     return this;
@@ -70,7 +94,7 @@ export class Site {
 
   /** How many addresses the statuses have on the node; '' = on none. */
   on(node: string): number {
-    return names.filter((name) => this.world.nodesOf(name) === node).length;
+    return this.names.filter((name) => this.world.nodesOf(name) === node).length;
   }
 
   setReady(node: string, isReady: boolean): void {

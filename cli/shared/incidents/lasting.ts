@@ -6,9 +6,6 @@ import type { StoredEvent } from '../../../core/events/event.ts';
 
 /** The last decisions that are older than that time, with an address that has not arrived yet. */
 export function lastingDecisions(snapshot: Snapshot, beforeMs: number): readonly StoredEvent[] {
-  const way = snapshot.latest('publisher', 'platform', 'cluster')?.event;
-  // In shadow mode no decision is carried out, so nothing waits for one.
-  if (way?.kind === 'WayReported' && way.mode === 'shadow') return [];
   return [...snapshot].filter(
     ({ event, atMs, isUndated }) =>
       event.kind === 'EgressIPDecided' &&

@@ -8,7 +8,9 @@ import {
   HitNamespaces,
   type Incident,
   incidentsOf,
+  isOnlyAdvice,
   showsLoss,
+  StatusDepartures,
   tellsNamespaces,
   unwatchedIn,
 } from '../../../analysis/incidents.ts';
@@ -87,18 +89,21 @@ async function namespaceFacts(
   return [...latest, ...(await reads.aboutAll('watcher', changed))];
 }
 
-/** The decisions on the EgressIPs that have lost a node, and have changed lately or lack one. */
+/** The EgressIPs that have lost a node, and have changed lately or lack one. */
 interface Moves {
-  readonly decisions: Read[];
+  /** Their decisions and, where those are only advice, their statuses. */
+  readonly events: Read[];
   /** The nodes that their addresses have left. */
   readonly nodes: Set<string>;
   /** When the first of them left; Infinity = none did. */
   firstMs: number;
+  /** The same for the decisions alone, whose statuses are still to be read. */
+  firstDecidedMs: number;
   /** The first fact that has caused a move in the period; Infinity = none is named. */
   firstCause: number;
 }
 
-/** It begins with the decisions, so that a cluster at rest costs few reads. */
+/** It begins with the last events, so that a cluster at rest costs few reads. */
 class Evidence {
   readonly #reads: LimitedReads;
   readonly #snapshot: Snapshot;
@@ -109,6 +114,8 @@ class Evidence {
   readonly #facts: readonly StoredEvent[];
   /** The last decisions on the addresses that were lost before the period, and are not back. */
   readonly #lasting: readonly StoredEvent[];
+  /** The last facts on the EgressIPs that have changed in the period, or lack a node. */
+  readonly #unsettled: readonly StoredEvent[];
   /** Earlier statuses were left out; 0 = none. */
   statusesSinceMs = 0;
 
@@ -119,20 +126,25 @@ class Evidence {
     this.#asked = (ask.names ?? []).map((name) => ({ kind: 'egressip', name }));
     this.#last = lastEventsOf(snapshot);
     this.#facts = [...snapshot].filter((one) => one.stream === 'watcher' && bearsOnIncidents(one));
-    this.#lasting = lastingDecisions(snapshot, ask.sinceMs).filter(
-      ({ event }) => this.#asked.length === 0 || ask.names?.includes(topicOf(event).name),
-    );
+    const isAsked = ({ event }: StoredEvent): boolean =>
+      this.#asked.length === 0 || ask.names?.includes(topicOf(event).name) === true;
+    this.#lasting = lastingDecisions(snapshot, ask.sinceMs).filter(isAsked);
+    this.#unsettled = [...this.#factsOf('EgressIPObserved'), ...this.#factsOf('EgressIPDeleted')]
+      .filter(({ event, atMs }) => atMs >= ask.sinceMs || showsLoss(event))
+      .filter(isAsked);
   }
 
   /** `known` are decisions that were read elsewhere. */
   async read(known: readonly Read[]): Promise<readonly StoredEvent[]> {
-    const [newest, earlier, sessions, syncs] = await Promise.all([
-      this.#newestDecisions(),
-      this.#pastsOf('assigner', this.#lasting),
+    const ways = await this.#ways();
+    const { hasAdvice, hasOthers } = decisionsSince(ways, this.#ask.sinceMs);
+    const [decisions, statuses, sessions, syncs] = await Promise.all([
+      hasOthers ? this.#decisions(known) : [],
+      hasAdvice ? this.#unsettledPasts() : [],
       this.#sessions(),
       this.#withPasts(this.#factsOf('Synced').filter(endsVacancy), this.#ask.sinceMs),
     ]);
-    const moves = this.#movesIn([...newest, ...earlier, ...known]);
+    const moves = this.#movesIn(decisions, statuses);
     const { hosts, lastStatuses } = this.#lastStatuses(moves);
     const configs = sessions.length > 0 ? this.#factsOf('BgpConfigObserved') : [];
     // The cause of a session that is still down may be as old as its loss.
@@ -143,8 +155,29 @@ class Evidence {
       this.#nodes(moves.nodes.union(hosts).union(routersOf(sessions)), moves, routersOf(down)),
       this.#withPasts(configs, sinceMs),
     ]);
-    const way = this.#snapshot.latest('publisher', 'platform', 'cluster') ?? [];
-    return [moves.decisions, lastStatuses, sessions, syncs, ...others, way].flat();
+    return [moves.events, lastStatuses, sessions, syncs, ...others, ways].flat();
+  }
+
+  /** The reports of the way, the oldest first. Only a recent one needs those before it. */
+  async #ways(): Promise<readonly StoredEvent[]> {
+    const last = this.#snapshot.latest('publisher', 'platform', 'cluster');
+    if (last === undefined) return [];
+    if (last.atMs < this.#ask.sinceMs) return [last];
+    const past = await this.#reads.about('publisher', [topicOf(last.event)]);
+    return [...past.filter(({ sequence }) => sequence < last.sequence), last];
+  }
+
+  async #decisions(known: readonly Read[]): Promise<readonly Read[]> {
+    const reads = [this.#newestDecisions(), this.#pastsOf('assigner', this.#lasting)];
+    return [...(await Promise.all(reads)).flat(), ...known];
+  }
+
+  /** In a new log all EgressIPs are recent, and the whole stream is within the limit. */
+  #unsettledPasts(): Promise<readonly Read[]> {
+    const isShort = (this.#last.get('watcher')?.sequence ?? 0) <= MAX_FACTS;
+    if (!isShort) return this.#pastsOf('watcher', this.#unsettled);
+    const topics = this.#unsettled.map(({ event }) => topicOf(event));
+    return this.#reads.aboutAll('watcher', topics);
   }
 
   #factsOf(kind: Event['kind']): readonly StoredEvent[] {
@@ -162,16 +195,29 @@ class Evidence {
     return reads;
   }
 
-  #movesIn(all: readonly Read[]): Moves {
-    const { sinceMs } = this.#ask;
+  #movesIn(decisions: readonly Read[], statuses: readonly Read[]): Moves {
     const moves: Moves = {
-      decisions: [],
+      events: [],
       nodes: new Set(),
       firstMs: Infinity,
+      firstDecidedMs: Infinity,
       firstCause: Infinity,
     };
-    const departures = new Departures();
-    const lasting = new Set(this.#lasting.map(({ event }) => topicOf(event).name));
+    this.#addMoves(moves, decisions, new Departures(), this.#lasting);
+    moves.firstDecidedMs = moves.firstMs;
+    this.#addMoves(moves, statuses, new StatusDepartures(), this.#unsettled);
+    return moves;
+  }
+
+  /** The EgressIPs of `needed` count even if they have not changed in the period. */
+  #addMoves(
+    moves: Moves,
+    all: readonly Read[],
+    departures: Pick<Departures, 'in'>,
+    needed: readonly StoredEvent[],
+  ): void {
+    const { sinceMs } = this.#ask;
+    const lasting = new Set(needed.map(({ event }) => topicOf(event).name));
     const sorted = all.filter(bearsOnIncidents).sort((a, b) => a.atMs - b.atMs);
     for (const [name, own] of Map.groupBy(sorted, ({ event }) => topicOf(event).name)) {
       const latest = [own.at(-1), this.#snapshot.latest('watcher', 'egressip', name)];
@@ -185,12 +231,11 @@ class Evidence {
         if (read.atMs >= sinceMs)
           moves.firstCause = Math.min(moves.firstCause, ...factsBehind(read));
       }
-      if (left.length > 0) for (const read of own) moves.decisions.push(read);
+      if (left.length > 0) for (const read of own) moves.events.push(read);
     }
-    return moves;
   }
 
-  async #statuses({ firstMs }: Moves): Promise<readonly Read[]> {
+  async #statuses({ firstDecidedMs: firstMs }: Moves): Promise<readonly Read[]> {
     if (firstMs === Infinity) return [];
     if (this.#asked.length > 0) return this.#reads.about('watcher', this.#asked);
     const start = await this.#reads.firstSince('watcher', Math.max(0, firstMs - MAX_CAUSE_AGE_MS));
@@ -204,9 +249,9 @@ class Evidence {
   }
 
   /** Those of the EgressIPs that have moved, and of those on the failed `hosts`. */
-  #lastStatuses({ decisions }: Moves): { hosts: Set<string>; lastStatuses: StoredEvent[] } {
+  #lastStatuses({ events }: Moves): { hosts: Set<string>; lastStatuses: StoredEvent[] } {
     const nameOf = ({ event }: StoredEvent): string => topicOf(event).name;
-    const names = new Set(decisions.map(nameOf));
+    const names = new Set(events.map(nameOf));
     const failed = new Set(this.#facts.filter(({ event }) => takesNodeDown(event)).map(nameOf));
     const hosts = new Set<string>();
     const lastStatuses = this.#facts.filter(({ event }) => {
@@ -269,6 +314,19 @@ class Evidence {
     this.#reads.leaveOutBefore(sorted[MAX_SUBJECTS]?.atMs ?? 0);
     return this.#reads.about(stream, topics.slice(0, MAX_SUBJECTS));
   }
+}
+
+/** Whether the period has decisions that were only advice, and others. `ways` are in order. */
+function decisionsSince(
+  ways: readonly StoredEvent[],
+  sinceMs: number,
+): { readonly hasAdvice: boolean; readonly hasOthers: boolean } {
+  const inForce = ways.filter((_, index) => (ways[index + 1]?.atMs ?? Infinity) >= sinceMs);
+  const advice = inForce.map(({ event }) => event.kind === 'WayReported' && isOnlyAdvice(event));
+  return {
+    hasAdvice: advice.includes(true),
+    hasOthers: advice.length === 0 || advice.includes(false),
+  };
 }
 
 const endsVacancy = ({ event }: StoredEvent): boolean =>
