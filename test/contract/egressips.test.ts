@@ -223,4 +223,37 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
       await site.untilAssigned('e', new RegExp(`on [^${host}]$`));
     });
   });
+
+  describe('20: an address that a node lists in host-cidrs', () => {
+    async function list(node: string, ...more: readonly string[]): Promise<void> {
+      const [own] = JSON.parse(
+        site.nodes.objects.get(node)?.metadata.annotations?.[HOST_CIDRS] ?? '',
+      );
+      const annotations = { [HOST_CIDRS]: JSON.stringify([own, ...more]) };
+      await site.api.patch(`${nodes}/${node}`, { metadata: { annotations } });
+    }
+
+    it('stays on its node, but does not return to it before the entry has gone', async () => {
+      await site.startWith('a', 'b');
+      const host = await site.place('e', '10.0.1.1');
+      await site.assertNoReaction(() => list(host, '10.0.1.1/32'));
+      if (!tested.reassignsAtStart) await site.assertNoReaction(() => site.manager.restart());
+      await site.setLabel(host, false);
+      await site.untilAssigned('e', '');
+      await site.pause();
+      await site.assertNoReaction(() => site.setLabel(host, true));
+      await list(host);
+      await site.untilAssigned('e', / on /);
+    });
+
+    it('gets no node if that node has no label, whose repair retries nothing', async () => {
+      await site.node('plain', { ready: false });
+      await list('plain', '10.0.1.1/16');
+      await site.startWith('a');
+      await site.assertNoReaction(() => site.request('e', ['10.0.1.1']));
+      await site.assertNoReaction(() => list('plain'));
+      await edit('e', { metadata: { labels: { edited: 'yes' } } });
+      await site.untilAssigned('e', '10.0.1.1 on a');
+    });
+  });
 });

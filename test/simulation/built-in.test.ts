@@ -139,6 +139,29 @@ describe('the stand-in for the built-in controller', () => {
     assert.deepEqual(lines(await world.requestsWithin(4_000)), [LIST]);
   });
 
+  it('7: waits a second for a node that refuses a new connection', async () => {
+    await start();
+    world.prober.setReachable('a', 'host');
+    await world.advance(10_100);
+    world.prober.setReachable('a', true);
+    await world.advance(800);
+    assert.equal(world.nodesOf('web'), 'a');
+    await world.advance(200);
+    assert.equal(world.nodesOf('web'), 'b');
+  });
+
+  it('7: forgives no second failure before an answer on an open connection', async () => {
+    await start();
+    await world.advance(4_000);
+    for (const node of ['a', 'b']) {
+      world.prober.setReachable('a', 'host');
+      await world.advance(3_000);
+      world.prober.setReachable('a', true);
+      await world.advance(7_000);
+      assert.equal(world.nodesOf('web'), node);
+    }
+  });
+
   it('7: lets a label wait for the round, one second for each silent node', async () => {
     world.node('c');
     await start();

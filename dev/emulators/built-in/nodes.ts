@@ -12,7 +12,7 @@ import {
 } from '../../../core/node-annotations.ts';
 import type { Clock, KubeObject, Prober, ProbeRequest } from '../../../core/ports.ts';
 
-/** A silent node delays the round by this. */
+/** A silent node delays the round by this, and so does one that refuses a new connection. */
 const DEADLINE_MS = 1_000;
 
 export interface ProbePorts {
@@ -29,8 +29,9 @@ export class EgressNode {
   #annotations: Labels = {};
   /** Undefined = never probed. It outlasts the label. */
   reachable: boolean | undefined = undefined;
-  /** The first failure on an open connection is forgiven. */
   #isConnected = false;
+  /** The last probe on an open connection has failed. A new connection does not reset this. */
+  #hasFailedWhileConnected = false;
 
   constructor(name: string) {
     this.name = name;
@@ -101,10 +102,14 @@ export class EgressNode {
       { ...how, node: this.name, path: 'agent', addresses, deadlineMs: DEADLINE_MS },
       signal,
     );
+    const isAnswered = result === 'answered';
     // A simulated prober reports silence at once.
-    if (result === 'silent') await clock.sleep(endMs - clock.nowMs(), signal);
-    this.reachable = result === 'answered' || this.#isConnected;
-    if (result === 'answered') this.#isConnected = true;
+    const waitsForDeadline = result === 'silent' || (!isAnswered && !this.#isConnected);
+    if (waitsForDeadline) await clock.sleep(endMs - clock.nowMs(), signal);
+    const isForgiven = this.#isConnected && !this.#hasFailedWhileConnected;
+    this.reachable = isAnswered || isForgiven;
+    if (this.#isConnected) this.#hasFailedWhileConnected = !isAnswered;
+    if (isAnswered) this.#isConnected = true;
     else this.disconnect(ports);
   }
 }
