@@ -1,5 +1,5 @@
 /**
- * Tells a lost answer from a late one. Every wait for an answer of NATS uses this timer.
+ * Tells a lost answer from a late one. Requests and direct gets wait with this timer.
  *
  * It counts in steps, and each step ends with a round trip. An answer that the server has sent
  * arrives before the end of that round trip, however slow or full the link is. So the timer counts

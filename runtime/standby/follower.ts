@@ -18,6 +18,13 @@ interface FollowedStream {
   isRead: boolean;
 }
 
+/** What a second reading of a stream has shown. */
+interface Reading {
+  readonly subjects: ReadonlySet<string>;
+  /** The last sequence that it has seen. It proves nothing about later events. */
+  readonly last: number;
+}
+
 export type FollowedLog = Pick<NatsLog, 'subscribe' | 'endOf'>;
 
 function keyOf({ event }: StoredEvent): string {
@@ -88,17 +95,21 @@ export class Follower {
   /**
    * NATS reports no purge to a subscriber, so this reads each stream a second time, and drops the
    * subjects that it lacks. Returns their number. If a reading fails, `newSubjects` stays high.
+   *
+   * A server that still catches up ends the reading early, and lacks all later events. So a purged
+   * event is dropped only when a reading has seen one behind it.
    */
   async forgetPurged(signal: AbortSignal): Promise<number> {
     const before = this.#subjects;
     let forgotten = 0;
     for (const [stream, { latest }] of this.#streams) {
       const known = new Map(latest);
-      const kept = await this.#subjectsOnLog(stream, signal);
-      if (kept === undefined) return forgotten;
+      const reading = await this.#readAgain(stream, signal);
+      if (reading === undefined) return forgotten;
       for (const [key, stored] of known) {
+        const isGone = stored.sequence < reading.last && !reading.subjects.has(key);
         // A purged subject may have got a new event since the second reading ended.
-        if (kept.has(key) || latest.get(key) !== stored) continue;
+        if (!isGone || latest.get(key) !== stored) continue;
         latest.delete(key);
         forgotten++;
       }
@@ -109,18 +120,17 @@ export class Follower {
   }
 
   /** Undefined when `signal` aborts. */
-  async #subjectsOnLog(
-    stream: ServiceName,
-    signal: AbortSignal,
-  ): Promise<ReadonlySet<string> | undefined> {
+  async #readAgain(stream: ServiceName, signal: AbortSignal): Promise<Reading | undefined> {
     const batches = this.#log.subscribe([stream], signal, this.#ignores);
-    const keys = new Set<string>();
+    const subjects = new Set<string>();
+    let read = 0;
     let end: number | undefined;
     for await (const { events, pending, last } of batches) {
-      for (const stored of events) keys.add(keyOf(stored));
+      for (const stored of events) subjects.add(keyOf(stored));
+      read = last ?? events.at(-1)?.sequence ?? read;
       // Only an end from after the start of the subscription is behind all of its subjects.
       end ??= await this.#endOf(stream, signal);
-      if (pending === 0 || (last ?? events.at(-1)?.sequence ?? 0) >= end) return keys;
+      if (pending === 0 || read >= end) return { subjects, last: read };
     }
     return undefined;
   }

@@ -21,6 +21,8 @@ class FakeLog {
   stall: Promise<unknown> | undefined;
   /** What each batch reports as pending. */
   pending = 0;
+  /** A new subscription is on a server that has caught up only to this sequence. */
+  caughtUpTo: number | undefined;
   #events: StoredEvent[] = [];
   #end = 0;
   readonly #changes = new EventTarget();
@@ -37,6 +39,12 @@ class FakeLog {
 
   async *subscribe(_: unknown, signal: AbortSignal): AsyncGenerator<EventBatch> {
     this.subscriptions++;
+    const { caughtUpTo } = this;
+    if (caughtUpTo !== undefined) {
+      const events = this.#events.filter(({ sequence }) => sequence <= caughtUpTo);
+      yield { stream: 'watcher', events, pending: 0 };
+      return;
+    }
     if (this.stall !== undefined) {
       yield { stream: 'watcher', events: this.#events.slice(0, 1), pending: 1 };
       await Promise.race([this.stall, once(signal, 'abort')]);
@@ -126,12 +134,23 @@ describe('a standby', () => {
     log.stall = promise;
     log.add(deletions('spot', MANY));
     await until('it reads again', () => log.subscriptions === 2);
-    log.add(deletions('brief', MANY));
+    log.add([...deletions('brief', MANY), gone('later')]);
     await until('it has read all', () => knows('brief-0'));
     log.purge('brief');
     resolve();
     await until('it has forgotten', () => !knows('brief-0'));
   });
+
+  for (const caughtUpTo of [0, 2, MANY / 2])
+    it(`forgets nothing that a server lacks which has caught up to ${caughtUpTo}`, async () => {
+      log.caughtUpTo = caughtUpTo;
+      log.add(deletions('spot', MANY));
+      await until('it has read again', () => log.subscriptions === 2);
+      await breathe();
+      assert.equal(knows('old'), caughtUpTo === 0);
+      assert.equal(standby.stateOfLog().names.size, MANY + (caughtUpTo === 0 ? 2 : 1));
+      assert.deepEqual([log.subscriptions, failures], [2, []]);
+    });
 
   it('forgets although a busy stream always has events pending', async () => {
     log.pending = 1;
@@ -152,6 +171,8 @@ describe('a standby', () => {
     log.add(deletions('spot', MANY));
     await until('it reads again', () => log.subscriptions === 2);
     log.add([gone('meanwhile')]);
+    await until('it has read on', () => knows('meanwhile'));
+    assert.equal(log.subscriptions, 2, 'a new batch begins no further reading');
     assert.ok(standby.isWarm);
     await standby.catchUp(forever);
     await standby.takeOver();
