@@ -88,8 +88,18 @@ describe('assist with an egress IP that a node lists as its own', () => {
       assert.match(await run(askWhy), conflict);
       await assertVerified(world);
     });
+  }
 
-    it(`keeps the headroom up to date when ${node} lists it`, async () => {
+  // Without its label, the former node is in no selector and raises no Warning.
+  const listers = [...NAMES.map((node) => [node, true] as const), ['former', false] as const];
+  for (const [node, keepsLabel] of listers) {
+    const lister = keepsLabel ? node : `${node}, now without its label,`;
+    it(`keeps the headroom up to date when ${lister} lists it`, async () => {
+      if (!keepsLabel) {
+        world.node('spare');
+        world.label(node, false);
+        await world.advance(20_000);
+      }
       const snapshot = new Snapshot(settings, world.events);
       const state = snapshot.takeAssigner();
       decideAll(state);
@@ -105,6 +115,21 @@ describe('assist with an egress IP that a node lists as its own', () => {
       }
     });
   }
+
+  it('keeps the headroom up to date while another node lacks the annotation', async () => {
+    const state = new Snapshot(settings, world.events).takeAssigner();
+    decideAll(state);
+    const headroom = new Headroom(state);
+    for (const cidrs of ['["10.0.0.3/16"]', null, '["10.0.0.3/16"]']) {
+      const { length } = world.events;
+      world.patch(`${NODES}/other`, { metadata: { annotations: { [HOST_CIDRS]: cidrs } } });
+      await world.advance(1_000);
+      for (const stored of world.events.slice(length)) headroom.apply(stored);
+      decideAll(state);
+      while (headroom.step());
+      assert.deepEqual([...headroom.losses.keys()], cidrs === null ? ['node/host'] : []);
+    }
+  });
 
   it('takes the label of a dead node at once, for the sake of its other addresses', async () => {
     world.placed('db', 2, 'host');

@@ -17,6 +17,8 @@ import { egressIPObject, nodeObject, type NodeOptions } from '../../dev/cluster/
 import { itemsIn } from '../../dev/emulators/built-in/memory.ts';
 import { SimulatedBuiltIn } from '../../dev/emulators/built-in/simulated.ts';
 import { Vacancy } from '../../runtime/vacancy.ts';
+import { withHeadroom } from '../../services/assigner/headroom/metrics.ts';
+import { assigner } from '../../services/assigner/service.ts';
 import { publisherPerform, publisherSources } from '../../services/publisher/adapter.ts';
 import { withWayLog } from '../../services/publisher/adapters/way-log.ts';
 import { publisher } from '../../services/publisher/service.ts';
@@ -24,12 +26,7 @@ import type { EvidenceSettings } from '../../services/publisher/state/standing.t
 import type { State } from '../../services/publisher/targets/kinds.ts';
 import { unwatchedTimes, watcherPerform, watcherSources } from '../../services/watcher/adapter.ts';
 import { watcher } from '../../services/watcher/service.ts';
-import {
-  egressServices,
-  type Settings,
-  simulated,
-  usualSettings,
-} from '../../simulation/services.ts';
+import { type Settings, simulated, usualSettings } from '../../simulation/services.ts';
 import {
   type SimulatedService,
   Simulation,
@@ -58,7 +55,22 @@ interface Process extends Pick<WorldOptions, 'evidence' | 'restoresAlways'> {
   readonly warnings: string[];
 }
 
-function componentsOf(settings: Settings, process: Process): readonly SimulatedService[] {
+/** The state of the running assigner. It has a headroom only if a test gives it one. */
+interface Assigning {
+  state?: ReturnType<ReturnType<typeof withHeadroom>['initialState']>;
+}
+
+function assignerWithState({ excluded }: Settings, assigning: Assigning): SimulatedService['run'] {
+  const service = withHeadroom(assigner({ excluded }));
+  const initialState = () => (assigning.state = service.initialState());
+  return simulated({ ...service, initialState }, () => ({})).run;
+}
+
+function componentsOf(
+  settings: Settings,
+  process: Process,
+  assigning: Assigning,
+): readonly SimulatedService[] {
   const logger = { info: () => {}, warn: (line: string) => void process.warnings.push(line) };
   const run: SimulatedService['run'] = (parts, signal) => {
     const service = withWayLog(publisher({ ...process, areClaimsOff: !settings.claims }), logger);
@@ -68,10 +80,11 @@ function componentsOf(settings: Settings, process: Process): readonly SimulatedS
       perform: (process.perform ??= publisherPerform(cluster, clock)),
     })).run(parts, signal);
   };
-  const own = { publisher: run, watcher: watcherWithVacancies(settings) };
-  return egressServices(settings).map((one) =>
-    one.name === 'publisher' || one.name === 'watcher' ? { ...one, run: own[one.name] } : one,
-  );
+  return [
+    { name: 'watcher', run: watcherWithVacancies(settings) },
+    { name: 'assigner', run: assignerWithState(settings, assigning) },
+    { name: 'publisher', run },
+  ];
 }
 
 /** The end of a run stands for the last renewal of the lease. */
@@ -97,6 +110,7 @@ export class World extends Simulation {
   /** The watcher and the publisher read them at their start. */
   readonly settings: { claims?: boolean | undefined; egressNodes?: Settings['egressNodes'] };
   readonly publisher: Process;
+  readonly assigner: Assigning;
   /** Answers to reads of these paths, in place of those of the cluster. */
   readonly answers = new Map<string, KubeAnswer>();
   readonly #stored: StoredEvent[] = [];
@@ -108,7 +122,10 @@ export class World extends Simulation {
     const settings = { ...usualSettings, beside: way.beside, ...options.settings };
     const process: Process = { way, restoresAlways, warnings: [], ...(evidence && { evidence }) };
     process.egressNodes = settings.egressNodes;
-    super({ services: componentsOf(settings, process), ...options, claims: settings.claims });
+    const assigning: Assigning = {};
+    const services = componentsOf(settings, process, assigning);
+    super({ services, ...options, claims: settings.claims });
+    this.assigner = assigning;
     this.builtIn = new SimulatedBuiltIn(this, { cloud: cloud !== undefined });
     this.settings = settings;
     this.publisher = process;

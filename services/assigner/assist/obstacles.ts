@@ -18,6 +18,10 @@ export function describeIncomplete({ incomplete: { first } }: State): string {
   return `${BUILT_IN} assigns no address while node ${first} has no valid ${HOST_CIDRS}`;
 }
 
+/** Whether a node that has not finished joining keeps every address from getting a new node. */
+export const isBuiltInBlocked = ({ roles, incomplete }: State): boolean =>
+  roles.chooses === 'built-in' && incomplete.first !== '';
+
 /** Why no address of the EgressIP gets a new node, or ''. */
 export function obstacleTo(state: State, egressIP: EgressIPState): string {
   if (state.roles.chooses !== 'built-in') return '';

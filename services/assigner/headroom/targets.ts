@@ -3,6 +3,7 @@ import { ZONE } from '../../../core/annotations.ts';
 import { addressOfCloudName } from '../../../core/cloud-private-ip.ts';
 import type { Event, StoredEvent } from '../../../core/events/event.ts';
 import { topicOf } from '../../../core/events/subject.ts';
+import { isBuiltInBlocked } from '../assist/obstacles.ts';
 import type { NodeState, SelectorGroup } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
 
@@ -22,6 +23,8 @@ export class Targets {
   readonly #byGroup = new Map<SelectorGroup, Set<Target>>();
   /** Selectors with a node that changed. */
   readonly #changedGroups = new Set<SelectorGroup>();
+  /** The value of `isBuiltInBlocked` before the last event. */
+  #wasBlocked: boolean = false;
 
   constructor(state: State) {
     this.#state = state;
@@ -69,6 +72,7 @@ export class Targets {
 
   /** To be called before the event is applied to the state. */
   beforeEvent({ event }: StoredEvent): void {
+    this.#wasBlocked = isBuiltInBlocked(this.#state);
     this.#removeNode(this.#state.nodes.get(nodeOf(event) ?? ''));
     for (const name of nodesWithCloudChange(this.#state, event)) {
       const node = this.#state.nodes.get(name);
@@ -80,6 +84,7 @@ export class Targets {
   /** To be called after the event is applied to the state. */
   afterEvent({ event }: StoredEvent): void {
     if (event.kind === 'Synced' || event.kind === 'PlatformObserved') return this.markAll();
+    if (isBuiltInBlocked(this.#state) !== this.#wasBlocked) this.markAll();
     this.#addNode(this.#state.nodes.get(nodeOf(event) ?? ''));
     const name = egressIPOf(event);
     if (name === undefined) return;
