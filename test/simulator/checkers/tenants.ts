@@ -37,6 +37,8 @@ function judgeReturn(state: Simulation, claim: KubeObject): void {
 /** It takes no owner from a label or a record of Sluice. */
 export const tenantsKeepAddresses = (): Checker => {
   const owners = new Map<string, { claim: string; person: number | undefined; untilMs: number }>();
+  /** By claim and address, when the address left the claim's EgressIP. The status may be later. */
+  const unusedSinceMs = new Map<string, number>();
   const wordsSince = (state: Simulation, sinceMs: number) =>
     state.tenants?.words.filter(({ untilMs }) => untilMs + windowMs(state.plan) >= sinceMs) ?? [];
 
@@ -59,20 +61,25 @@ export const tenantsKeepAddresses = (): Checker => {
     onChange(state, { collection, type, object, before, by }) {
       const { name, uid } = object.metadata;
       const { nowMs } = state.scheduler;
-      if (collection === EGRESSIPS && by !== 'user' && type !== 'DELETED')
-        for (const address of listed(object))
-          if (!listed(before).includes(address)) judge(state, address, name.split('.')[2] ?? '');
+      if (collection === EGRESSIPS && type !== 'DELETED') {
+        const claim = name.split('.')[2] ?? '';
+        for (const address of listed(before)) unusedSinceMs.set(`${claim} ${address}`, nowMs);
+        for (const address of listed(object)) {
+          unusedSinceMs.delete(`${claim} ${address}`);
+          if (by !== 'user' && !listed(before).includes(address)) judge(state, address, claim);
+        }
+      }
       if (collection !== CLAIMS) return;
       const person = state.tenants?.people.get(namespaceOf(object));
       const [had, has] = [addressesOf(before), type === 'DELETED' ? [] : addressesOf(object)];
       for (const address of has) if (!had.includes(address)) judge(state, address, name, person);
       for (const address of has) judgeRight(state, object, address);
-      for (const address of [...had, ...has])
-        owners.set(address, {
-          claim: name,
-          person,
-          untilMs: has.includes(address) ? Infinity : nowMs,
-        });
+      for (const address of [...had, ...has]) {
+        const key = `${name} ${address}`;
+        const untilMs = has.includes(address) ? Infinity : (unusedSinceMs.get(key) ?? nowMs);
+        owners.set(address, { claim: name, person, untilMs });
+        if (!had.includes(address)) unusedSinceMs.delete(key);
+      }
       judgeReturn(state, object);
       if (has.length === 0 && (type === 'DELETED' || had.length === 0)) return;
       const restored = had.length === 0 ? (state.tenants?.restored.get(uid) ?? []) : [];

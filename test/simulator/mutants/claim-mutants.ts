@@ -23,4 +23,13 @@ export const claimMutants: readonly Mutant[] = [
     seed: 4_000_000,
     patches: [patch(`${FOLDER}/all-held.ts`, 'isRestored(observed)', 'false')],
   },
+  {
+    from: 'docs/reference/claims.md',
+    world: 'claims',
+    name: 'a hold ends four seconds early',
+    seed: 4_000_001,
+    patches: [
+      patch(`${FOLDER}/holds.ts`, ': sinceMs + holdForMs', ': sinceMs - 4_000 + holdForMs'),
+    ],
+  },
 ];
