@@ -174,6 +174,22 @@ describe('the project', function () {
     assert.deepEqual(sharedPackages(imports), []);
   });
 
+  it('takes the authorities of each client of TLS from one function', () => {
+    const withTls = [...imports].filter(([, used]) =>
+      used.some((to) => /^node:(tls|https)$/.test(to)),
+    );
+    const others = withTls.filter(([, used]) => !used.includes('adapters/authorities.ts'));
+    // These define the rule, get their options from a file that follows it, or are a server.
+    assert.deepEqual(others.map(([file]) => file).toSorted(), [
+      'adapters/authorities.ts',
+      'adapters/cloud/routing-agent.ts',
+      'adapters/kubernetes/http.ts',
+      'adapters/nats/certificate.ts',
+      'cli/pools-webhook/certificate.ts',
+      'cli/pools-webhook/server.ts',
+    ]);
+  });
+
   it('has no file that is neither imported nor started', () => {
     const imported = new Set([...imports.values()].flat());
     const started = read('package.json') + read('Makefile');

@@ -1,5 +1,5 @@
 /** The SDK's way to AWS: through the proxy, and only replies of AWS itself. */
-import { proxyEnvOf, secureOptionsOf } from '../cloud/network.ts';
+import { proxyEnvOf, secureAgentOf } from '../cloud/network.ts';
 
 class UnexpectedReply extends Error {
   override readonly name = 'UnexpectedReply';
@@ -9,6 +9,9 @@ interface Limits {
   readonly requestTimeout: number;
   readonly connectionTimeout: number;
 }
+
+/** As in the SDK's own agent. */
+const MAX_SOCKETS: number = 50;
 
 /**
  * The options of the SDK's HTTP handler, which reads none of these variables itself. The exchange
@@ -24,7 +27,7 @@ export function transportOf({
   // An emulator on this machine is out of a proxy's reach.
   const NO_PROXY = `localhost,127.0.0.1,${proxyEnv.NO_PROXY}`;
   const httpAgent = { proxyEnv: { ...proxyEnv, NO_PROXY }, timeout };
-  const httpsAgent = secureOptionsOf(timeout);
+  const httpsAgent = secureAgentOf(timeout, MAX_SOCKETS);
   return { requestTimeout, connectionTimeout, throwOnRequestTimeout: true, httpAgent, httpsAgent };
 }
 

@@ -1,10 +1,12 @@
 /** The way to any cloud: proxies and authorities from the environment. */
 import { readFileSync } from 'node:fs';
 import { type IncomingHttpHeaders, type IncomingMessage, request as plainRequest } from 'node:http';
-import { Agent, type AgentOptions, request as secureRequest } from 'node:https';
+import { type Agent, request as secureRequest } from 'node:https';
 import { getCACertificates } from 'node:tls';
+import { trusting } from '../authorities.ts';
 import { orAborted } from '../deadline.ts';
 import { CallFailed } from './call-failed.ts';
+import { type ProxyEnv, RoutingAgent } from './routing-agent.ts';
 
 /** A variable of the environment cannot be used. */
 export class InvalidEnvironment extends Error {
@@ -34,7 +36,7 @@ export class Network {
 
   /** After an error, the next request reads the authorities again. */
   async send(request: HttpRequest, signal: AbortSignal): Promise<HttpReply> {
-    this.#agent ??= new Agent({ ...secureOptionsOf(SOCKET_MS), keepAlive: true });
+    this.#agent ??= secureAgentOf(SOCKET_MS);
     try {
       return await orAborted(exchange(request, this.#agent, signal), signal);
     } catch (error) {
@@ -85,16 +87,15 @@ async function exchange(
   return { status, headers: reply.headers, text: Buffer.concat(chunks).toString() };
 }
 
-/** For the HTTPS agent of any cloud. @throws InvalidEnvironment */
-export const secureOptionsOf = (timeout: number): AgentOptions =>
-  ({
-    proxyEnv: proxyEnvOf(),
-    timeout,
-    ...authorities(process.env['AWS_CA_BUNDLE'] ?? ''),
-  }) as AgentOptions;
+/** The HTTPS agent of any cloud. @throws InvalidEnvironment */
+export function secureAgentOf(timeout: number, maxSockets: number = Infinity): Agent {
+  const proxyEnv = proxyEnvOf();
+  const trust = trusting(authorities(process.env['AWS_CA_BUNDLE'] ?? ''));
+  return new RoutingAgent({ keepAlive: true, timeout, maxSockets, ...trust }, proxyEnv);
+}
 
 /** For an agent of Node. @throws InvalidEnvironment */
-export const proxyEnvOf = (): Record<'HTTPS_PROXY' | 'HTTP_PROXY' | 'NO_PROXY', string> => ({
+export const proxyEnvOf = (): ProxyEnv => ({
   HTTPS_PROXY: proxyOf('HTTPS_PROXY'),
   HTTP_PROXY: proxyOf('HTTP_PROXY'),
   NO_PROXY: variable('NO_PROXY'),
@@ -112,12 +113,12 @@ function proxyOf(name: string): string {
   throw new InvalidEnvironment(`${name} is not the URL of an HTTP or HTTPS proxy`);
 }
 
-function authorities(file: string): { readonly ca?: readonly string[] } {
-  if (file === '') return {};
+function authorities(file: string): string[] | undefined {
+  if (file === '') return undefined;
   try {
     const bundle = readFileSync(file, 'utf8');
     if (!bundle.includes('CERTIFICATE-----')) throw new Error(`${file} has no PEM certificate`);
-    return { ca: [...getCACertificates(), bundle] };
+    return [...getCACertificates(), bundle];
   } catch (error) {
     throw new InvalidEnvironment(`AWS_CA_BUNDLE cannot be used: ${(error as Error).message}`);
   }

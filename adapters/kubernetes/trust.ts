@@ -1,19 +1,14 @@
 /** Which certificates of the API server are accepted: those that kubectl accepts. */
 import { isIP } from 'node:net';
 import { type ConnectionOptions, checkServerIdentity, getCACertificates } from 'node:tls';
+import { type Trust, trusting } from '../authorities.ts';
 import type { ClusterOptions } from './options.ts';
 
-/** Each given certificate is an authority, also an intermediate one. */
-export function authoritiesOf({
-  ca,
-  server,
-  insecure,
-}: ClusterOptions): Pick<ConnectionOptions, 'ca' | 'allowPartialTrustChain'> {
+export function authoritiesOf({ ca, server, insecure }: ClusterOptions): Trust {
   if (insecure === true || server.startsWith('http:')) return {};
-  return {
-    ca: ca ?? [...new Set([...getCACertificates('default'), ...getCACertificates('system')])],
-    allowPartialTrustChain: true,
-  };
+  return trusting(
+    ca ?? [...new Set([...getCACertificates('default'), ...getCACertificates('system')])],
+  );
 }
 
 /** TLS cannot send an address as the server's name, so an address is only checked. */

@@ -24,6 +24,7 @@ import {
 } from 'nats/lib/nats-base-client/internal_mod.js';
 import { ServerImpl } from 'nats/lib/nats-base-client/servers.js';
 import { NodeTransport } from 'nats/lib/src/node_transport.js';
+import { trusting } from '../authorities.ts';
 import { sleep } from '../clock.ts';
 import { identityError } from './certificate.ts';
 import {
@@ -141,7 +142,7 @@ class StreamTransport extends NodeTransport {
     // The client tells Node no address, so Node would check the name `localhost` instead.
     const checkServerIdentity = (_: string, certificate: PeerCertificate): Error | undefined =>
       identityError(certificate, this.#host, configuredHosts);
-    const checked = { ...this.options.tls, checkServerIdentity };
+    const checked = { ...this.options.tls, ...trusting(this.options.tls?.ca), checkServerIdentity };
     this.options = { ...this.options, tls: checked };
     return new Promise((resolve, reject) => {
       // The client has no listener while it reads its files, so a reset would end the process.

@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { connect as connectTcp, isIPv6, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { trusting } from '../authorities.ts';
 
 /** The end of a probe. A real AbortSignal fits, but is too costly to create for every probe. */
 export interface End {
@@ -75,7 +76,7 @@ export async function openTls(
   const socket = connectTls({
     host,
     port,
-    ca,
+    ...trusting(ca),
     servername: tls.serverName,
     rejectUnauthorized: true,
     ALPNProtocols: ['h2'],

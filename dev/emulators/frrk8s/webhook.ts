@@ -1,5 +1,11 @@
 /** The validating webhook of frr-k8s: an HTTPS server for a real API server. */
-import { generateKeyPairSync, type KeyObject, randomBytes, sign } from 'node:crypto';
+import {
+  generateKeyPairSync,
+  type KeyObject,
+  type KeyPairKeyObjectResult,
+  randomBytes,
+  sign,
+} from 'node:crypto';
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
@@ -200,6 +206,36 @@ export function loopbackCertificate(
     ca: issue(name, authority.publicKey, isAuthority),
     cert: issue('Sluice test webhook', server.publicKey, alternativeNames(host, addresses)),
     key: String(key),
+  };
+}
+
+export interface CertificateChain extends Pick<ServerCertificate, 'cert' | 'key'> {
+  readonly root: string;
+  /** The authority that has signed the server's certificate. */
+  readonly intermediate: string;
+  /** Another authority below the same root. */
+  readonly sibling: string;
+}
+
+/** As a company issues it, for `host` and 127.0.0.1. `cert` includes the intermediate authority. */
+export function certificateChain(host: string): CertificateChain {
+  type Party = KeyPairKeyObjectResult & { readonly name: string };
+  const party = (name: string): Party => ({
+    name,
+    ...generateKeyPairSync('ec', { namedCurve: 'P-256' }),
+  });
+  const issue = (to: Party, by: Party, extensions: Buffer = isAuthority): string => {
+    const names = { issuer: by.name, subject: to.name };
+    return certificate({ ...names, subjectKey: to.publicKey, signer: by.privateKey, extensions });
+  };
+  const [root, middle, server] = [party('root'), party('intermediate'), party('server')];
+  const intermediate = issue(middle, root);
+  return {
+    root: issue(root, root),
+    intermediate,
+    sibling: issue(party('sibling'), root),
+    cert: issue(server, middle, alternativeNames(host, [[127, 0, 0, 1]])) + intermediate,
+    key: String(server.privateKey.export({ type: 'pkcs8', format: 'pem' })),
   };
 }
 
