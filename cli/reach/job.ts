@@ -44,8 +44,8 @@ export interface JobPlan {
   readonly node: string;
   readonly avoided: readonly string[];
   readonly limitRanges: readonly unknown[];
-  /** There the SCC chooses the user. */
-  readonly isOpenShift: boolean;
+  /** Undefined = an SCC of OpenShift has to choose the user. */
+  readonly user: number | undefined;
 }
 
 /** The fewest labels that match; undefined = none do. They also keep a service mesh out. */
@@ -117,7 +117,7 @@ export function jobOf(plan: JobPlan): object {
     securityContext: {
       runAsNonRoot: true,
       seccompProfile: { type: 'RuntimeDefault' },
-      ...(!plan.isOpenShift && { runAsUser: 65_534 }),
+      ...(plan.user !== undefined && { runAsUser: plan.user }),
     },
     containers: [container],
   };

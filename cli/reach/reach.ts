@@ -21,7 +21,8 @@ import { type JobPlan, jobOf, labelsFor } from './job.ts';
 import { follow, withPod } from './pod.ts';
 import { type Report, reportOf, textOf as reportText } from './report.ts';
 import { FOR_EACH_ADDRESS, isBadAnswer, Series, WARM_UP_MS } from './series.ts';
-import { Reader, refused, type Subject, subjectOf } from './subject.ts';
+import { Reader, type Subject, subjectOf } from './subject.ts';
+import { userIn } from './user.ts';
 
 const MOST_ADDRESSES = 100;
 const LONGEST_MS = 3_600_000;
@@ -131,8 +132,6 @@ async function planOf(
       `--echo has another family than the addresses of ${egressIP.name}`,
     );
   if (egressIP.podSelector !== undefined) await requireNoTraffic(reader, namespace.name, labels);
-  const security = await reader.cluster.get('/apis/security.openshift.io/v1', reader.signal);
-  if (security.status === 0) throw refused('tell the platform', security);
   return {
     name: `sluice-reach-${randomBytes(4).toString('hex')}`,
     namespace: namespace.name,
@@ -145,7 +144,7 @@ async function planOf(
     node: ask.node,
     avoided: [...new Set(egressIP.items.map(({ node }) => node))],
     limitRanges: await reader.list(`${NAMESPACES}/${namespace.name}/limitranges`),
-    isOpenShift: security.status !== 404,
+    user: await userIn(reader, namespace.name),
   };
 }
 

@@ -4,6 +4,8 @@ import { ownerOf } from '../../cli/reach/causes.ts';
 import { labelsFor } from '../../cli/reach/job.ts';
 import { reportOf, textOf } from '../../cli/reach/report.ts';
 import { Series, sampleIn } from '../../cli/reach/series.ts';
+import type { Reader } from '../../cli/reach/subject.ts';
+import { userIn } from '../../cli/reach/user.ts';
 import { compile, parseSelector } from '../../core/selector.ts';
 import { nodeObject } from '../../dev/cluster/objects.ts';
 import { ask } from './direct/ask.ts';
@@ -13,12 +15,22 @@ const TIME = '2026-03-02T10:00:02.000000000Z';
 const [A, B, NODE] = ['203.0.113.1', '203.0.113.2', '10.0.0.1'];
 
 describe('the pod of sluice reach', () => {
-  it('leaves the user to the SCC of OpenShift', () => {
-    const users = [false, true].map(
-      (isOpenShift) => podOf({ isOpenShift }).securityContext.runAsUser,
-    );
-    assert.deepEqual(users, [65_534, undefined]);
-  });
+  for (const [where, security, range, user] of [
+    ['without OpenShift', 404, '1000660000/10000', 65_534],
+    ['in a project of OpenShift', 200, '1000660000/10000', 1_000_660_000],
+    ['with a range that is written with its end', 200, '5000-5999', 5_000],
+    ['with a range that begins with root', 200, '0/10000', 1],
+    ['if only an SCC knows the range', 200, undefined, undefined],
+  ] as const)
+    it(`runs as ${user ?? "the SCC's user"} ${where}`, async () => {
+      const body = { metadata: { annotations: { 'openshift.io/sa.scc.uid-range': range } } };
+      const get = async (path: string) => ({
+        status: /security/.test(path) ? security : 200,
+        body,
+      });
+      const found = await userIn({ cluster: { get } } as unknown as Reader, 'shop');
+      assert.equal(podOf({ user: found }).securityContext.runAsUser, user);
+    });
 
   it('tolerates taints only on a node that was named', () => {
     assert.equal(podOf({}).tolerations, undefined);
