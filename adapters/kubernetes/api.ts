@@ -35,8 +35,9 @@ export interface Api {
 export function openApi(options: ClusterOptions): Api {
   const http = openHttp(options);
   const who = options.authorization ?? (async () => undefined);
-  const { isPatient = false } = options;
-  const once = callsOver(http, who, timingOf(options), isPatient);
+  const { isPatient = false, interpret } = options;
+  const send = callsOver(http, who, timingOf(options), isPatient);
+  const once: Api['call'] = interpret ? (call, signal) => send(call, signal).then(interpret) : send;
   return {
     call: isPatient ? (call, signal) => whileThrottled(() => once(call, signal), signal) : once,
     reconnect: http.reconnect,

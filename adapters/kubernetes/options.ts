@@ -1,6 +1,6 @@
 /** Where the Kubernetes API is, how requests are authorized, and their time limits. */
 import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, NODES } from '../../core/kinds.ts';
-import type { Collection } from '../../core/ports.ts';
+import type { Collection, KubeAnswer } from '../../core/ports.ts';
 
 /**
  * The value of the `authorization` header. `fresh` = the server has just refused the last one.
@@ -58,6 +58,8 @@ export interface ClusterOptions extends Partial<Timing> {
   readonly proxy?: string | undefined;
   /** Calls accept gzip, follow `Retry-After`, and outlast `deadlineMs` while data arrives. */
   readonly isPatient?: boolean | undefined;
+  /** Changes the answer to each call before the caller gets it; default: no change. */
+  readonly interpret?: ((answer: KubeAnswer) => KubeAnswer) | undefined;
   /** How many calls are sent at once; further ones wait. */
   readonly connections?: number | undefined;
   /** Called right before a request that changes something; default: always true. */

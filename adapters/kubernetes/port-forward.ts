@@ -102,7 +102,16 @@ async function forward(options: ClusterOptions, to: PodPort, signal: AbortSignal
   }
 }
 
-/** A WebSocket does not tell why it was refused, but the same request without an upgrade does. */
+/** The API server allows the forward, but no WebSocket reaches the pod. */
+export class NotForwarded extends KubeFailure {}
+
+const NOT_FORWARDED: string =
+  'the API server cannot reach the kubelet, or a proxy on the way blocks WebSockets';
+
+/**
+ * A WebSocket does not tell why it was refused. The same request without an upgrade tells whether
+ * it is allowed: if so, the API server only asks for the upgrade.
+ */
 async function refusal(
   options: ClusterOptions,
   path: string,
@@ -111,6 +120,8 @@ async function refusal(
   const api = openApi(options);
   try {
     const answer = await api.call({ method: 'GET', path }, signal);
+    if (answer.status === 400 && /upgrade/i.test(answer.message))
+      return new NotForwarded('cannot forward the port', { ...answer, message: NOT_FORWARDED });
     return new KubeFailure('cannot forward the port', answer);
   } finally {
     await api.close();

@@ -26,7 +26,7 @@ import { withLog } from '../shared/connection.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { asFailure } from '../shared/log-failure.ts';
 import { settingsOf } from '../shared/release-settings.ts';
-import { findRelease, refusal, type Release, userOf } from '../shared/release.ts';
+import { findRelease, refusal, type Release, userOf, WithoutPods } from '../shared/release.ts';
 import { table } from '../shared/table.ts';
 import { paint, type Terminal, writeJson } from '../shared/terminal.ts';
 import { durationOf } from '../shared/time.ts';
@@ -93,7 +93,13 @@ async function findingsOf(
   return 'pods' in release && release.pods.some(isSmall) ? findings.map(inSmallSize) : findings;
 }
 
-type Found = Release | { readonly missing: string };
+interface Missing {
+  readonly missing: string;
+  /** Absent = no release is known to be installed. */
+  readonly withoutPods?: WithoutPods;
+}
+
+type Found = Release | Missing;
 
 async function releaseOf(
   cluster: OpenCluster,
@@ -104,7 +110,7 @@ async function releaseOf(
   const wanted = { namespace: textOf(options['namespace']), release: textOf(options['release']) };
   return findRelease(cluster, wanted, current, signal).catch((error: unknown) => {
     if (!(error instanceof Failure) || error.exitCode === exit.usage) throw error;
-    return { missing: error.problem };
+    return { missing: error.problem, ...(error instanceof WithoutPods && { withoutPods: error }) };
   });
 }
 
@@ -137,6 +143,10 @@ async function inCluster(
   if ('missing' in release) {
     const setup = { publisher: '', way: wayOf(wayFor(platform)) };
     const connector = await searchConnector(cluster, signal);
+    const installation = [
+      installFinding(platform, answers, connector.isFound),
+      ...sizeFindings(platform),
+    ];
     return [
       ...clusterFindings(answers, setup, nowMs()),
       ...(await settingFindings(get, platform, setup)),
@@ -145,8 +155,7 @@ async function inCluster(
       ...(await frrReleaseFindings(get)),
       ...(await missingClaimFindings(get)),
       ...connector.findings,
-      installFinding(platform, answers, connector.isFound),
-      ...sizeFindings(platform),
+      ...(release.withoutPods === undefined ? installation : []),
     ];
   }
   const [publisher, watcher] = await Promise.all([
@@ -197,17 +206,22 @@ async function claimsFinding(cluster: OpenCluster, signal: AbortSignal): Promise
   return problem('claims', `missing CRDs: ${missing.map(crdOf).join(', ')}`, advice);
 }
 
+/** A missing release is normal before installation, unless the caller names it or waits for it. */
+function missingFinding({ missing, withoutPods }: Missing, options: Options): Finding {
+  if (withoutPods !== undefined) return problem('release', missing, withoutPods.advice);
+  const isExpected = Boolean(options['release']) || durationOf('--wait', options['wait']) > 0;
+  const state = isExpected ? 'problem' : 'unknown';
+  return { check: 'release', state, detail: missing, advice: '' };
+}
+
 async function inRelease(
   release: Found,
   options: Options,
   terminal: Terminal,
 ): Promise<readonly Finding[]> {
-  // A missing release is normal before installation, unless the caller names it or waits for it.
-  const isExpected = Boolean(options['release']) || durationOf('--wait', options['wait']) > 0;
-  const state = isExpected ? 'problem' : 'unknown';
   const found: Finding =
     'missing' in release
-      ? { check: 'release', state, detail: release.missing, advice: '' }
+      ? missingFinding(release, options)
       : ok('release', `${release.name} in ${release.namespace}`);
   const hasServer = Boolean(options['server'] || terminal.env['NATS_URL']);
   if ('missing' in release && !hasServer) return [found];

@@ -7,6 +7,7 @@ import {
   kubeconfigFiles,
 } from '../../adapters/kubernetes/kubeconfig.ts';
 import { ExpiredLogin } from '../../adapters/kubernetes/options.ts';
+import { withMissingLogin } from './anonymous.ts';
 import { exit, Failure } from './failure.ts';
 
 /** A person waits for the answer. */
@@ -14,7 +15,7 @@ const DEADLINE_MS = 5_000;
 
 /** Throws Failure 64 when there is no kubeconfig, or it cannot be used; 69 for an expired login. */
 export async function clusterOf(options: Options): Promise<Kubeconfig> {
-  const config = { ...(await configOf(options)), isPatient: true };
+  const config = { ...(await configOf(options)), isPatient: true, interpret: withMissingLogin };
   const user = String(options['as'] ?? '');
   if (user === '') return config;
   return { ...config, headers: { ...config.headers, 'impersonate-user': [user] } };

@@ -6,7 +6,7 @@ import type { Duplex } from 'node:stream';
 import type { Options } from '../../adapters/command-line.ts';
 import { KubeFailure, type OpenCluster, openCluster } from '../../adapters/kubernetes/cluster.ts';
 import type { Kubeconfig } from '../../adapters/kubernetes/kubeconfig.ts';
-import { forwardPort, statusOfPod } from '../../adapters/kubernetes/port-forward.ts';
+import { forwardPort, NotForwarded, statusOfPod } from '../../adapters/kubernetes/port-forward.ts';
 import type { LogOptions } from '../../adapters/nats/options.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { clusterOf } from './cluster.ts';
@@ -74,6 +74,12 @@ async function settingsOf(
   });
   let first: Duplex | undefined = await opening.catch((error: unknown) => {
     if (!(error instanceof KubeFailure)) throw error;
+    if (error instanceof NotForwarded)
+      throw new Failure(
+        exit.unavailable,
+        `the port of NATS is not forwarded: ${error.answer.message}`,
+        `To tell which, run: kubectl -n ${namespace} port-forward ${nameOf(pod)} ${NATS_PORT}`,
+      );
     if (error.answer.status !== 0) throw refusal(error.answer, namespace);
     const see = `See: kubectl -n ${namespace} get pods -o wide`;
     throw new Failure(exit.unavailable, `no NATS pod answers (${error.answer.message}). ${see}`);

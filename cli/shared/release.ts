@@ -1,8 +1,10 @@
-/** Finds a release of Sluice in a cluster by the labels of its pods. */
+/** Finds a release of Sluice in a cluster by the labels of its pods, or else of its Deployments. */
 import type { OpenCluster } from '../../adapters/kubernetes/cluster.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
+import { cut } from '../../core/limits.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
 import { shellWord } from '../../core/shell.ts';
+import { NOT_LOGGED_IN, refusedUserIn } from './anonymous.ts';
 import { exit, Failure } from './failure.ts';
 
 /** From the options; '' = any. */
@@ -47,15 +49,21 @@ export async function findRelease(
   const near = new Set(namespace === '' ? [usual, current || usual] : [namespace]);
   const podsIn = (where: string): Promise<KubeAnswer> =>
     cluster.get(`/api/v1${where}/pods?${OF_SLUICE}`, signal);
-  const answers = await Promise.all([...near].map((one) => podsIn(`/namespaces/${one}`)));
+  const scopes = [...near].map((one) => `/namespaces/${one}`);
+  const answers = await Promise.all(scopes.map(podsIn));
   const isAnswered = answers.some(({ status }) => status === 200);
   let found = releasesIn(answers, release);
   if (found.length === 0 && namespace === '' && isAnswered) {
+    scopes.push('');
     answers.push(await podsIn(''));
     found = releasesIn(answers, release);
   }
   const [first] = found;
-  if (first === undefined) throw notFound(answers, [...near], release);
+  if (first === undefined) {
+    const listed = scopes.filter((_, index) => answers[index]?.status === 200);
+    const podless = await releaseWithoutPods(cluster, listed, release, signal);
+    throw podless ?? notFound(answers, [...near], release);
+  }
   if (found.length === 1) return first;
   const choices = found.map((one) => `-n ${one.namespace} --release ${one.name}`);
   throw new Failure(
@@ -64,6 +72,49 @@ export async function findRelease(
   );
 }
 
+const MAX_REFUSAL_LENGTH: number = 500;
+
+/** A release is installed, but a quota or a policy refuses its pods, or it is scaled to zero. */
+export class WithoutPods extends Failure {
+  readonly namespace: string;
+  readonly advice: string;
+
+  constructor(namespace: string, name: string, deployments: readonly unknown[]) {
+    const why = whyNoPods(deployments);
+    const problem = `release ${name} in namespace ${namespace} has no pods${why}`;
+    const advice = `See: kubectl -n ${namespace} describe deployments`;
+    super(exit.unavailable, problem, advice);
+    this.namespace = namespace;
+    this.advice = advice;
+  }
+}
+
+function whyNoPods(deployments: readonly unknown[]): string {
+  const failure = deployments
+    .flatMap((one) => listOf(property(one, 'status', 'conditions')))
+    .find(
+      (one) => property(one, 'type') === 'ReplicaFailure' && property(one, 'status') === 'True',
+    );
+  if (failure !== undefined)
+    return ` (${cut(textOf(property(failure, 'message')), MAX_REFUSAL_LENGTH)})`;
+  const isScaledDown = deployments.every((one) => property(one, 'spec', 'replicas') === 0);
+  return isScaledDown ? ', because its Deployments are scaled to zero' : '';
+}
+
+/** `scopes` are paths, such as `/namespaces/sluice`, in which the release has no pod. */
+async function releaseWithoutPods(
+  cluster: OpenCluster,
+  scopes: readonly string[],
+  wanted: string,
+  signal: AbortSignal,
+): Promise<WithoutPods | undefined> {
+  const paths = scopes.map((where) => `/apis/apps/v1${where}/deployments?${OF_SLUICE}`);
+  const answers = await Promise.all(paths.map((path) => cluster.get(path, signal)));
+  const [found] = releasesIn(answers, wanted);
+  return found && new WithoutPods(found.namespace, found.name, found.pods);
+}
+
+/** The answers list pods, or other objects with the same labels. */
 function releasesIn(answers: readonly KubeAnswer[], wanted: string): readonly Release[] {
   const pods = answers.flatMap(({ body }) => listOf(property(body, 'items')));
   const placeOf = (pod: unknown): string => textOf(property(pod, 'metadata', 'namespace'));
@@ -99,6 +150,8 @@ export function refusal({ status, message }: KubeAnswer, namespace: string): Fai
     );
   if (status === 0)
     return new Failure(exit.unavailable, `the Kubernetes API does not answer: ${message}`);
+  if (message === NOT_LOGGED_IN)
+    return new Failure(exit.unavailable, `the Kubernetes API refused the request: ${message}`);
   if (status === 401)
     return new Failure(
       exit.unavailable,
@@ -106,7 +159,7 @@ export function refusal({ status, message }: KubeAnswer, namespace: string): Fai
       'It may have expired: log in again',
     );
   if (status !== 403) return new Failure(exit.unavailable, `the Kubernetes API: ${message}`);
-  const [, user = 'YOU'] = /User "([^"]+)"/.exec(message) ?? [];
+  const user = refusedUserIn(message) ?? 'YOU';
   // Each user gets a binding, because kubectl creates none whose name exists.
   const name = shellWord(`sluice-reader-${user.replaceAll(/[/%]/g, '-')}`);
   const binding = `create rolebinding ${name} --role=sluice-reader --user=${shellWord(user)}`;

@@ -10,7 +10,7 @@ import type { KubeAnswer } from '../../core/ports.ts';
 import { clusterOf } from '../shared/cluster.ts';
 import { ADMISSION, admissionKinds } from '../shared/direct/layout.ts';
 import { frrNamespaceOf } from '../shared/frr-namespace.ts';
-import { findRelease, labelOf, OF_SLUICE } from '../shared/release.ts';
+import { findRelease, labelOf, OF_SLUICE, WithoutPods } from '../shared/release.ts';
 import { redact, redactLog } from './redact.ts';
 import type { Piece } from './support-bundle.ts';
 
@@ -53,7 +53,10 @@ export async function namespaceOf(
 ): Promise<string> {
   const namespace = textOf(options['namespace']);
   const found = findRelease(cluster, { namespace, release: '' }, '', signal);
-  return found.then((release) => release.namespace).catch(() => namespace || 'sluice');
+  return found.then(
+    (release) => release.namespace,
+    (error: unknown) => (error instanceof WithoutPods ? error.namespace : namespace || 'sluice'),
+  );
 }
 
 export async function clusterPieces(
@@ -115,7 +118,7 @@ async function podPieces(
         name: `${folder}/${file}`,
         about: `${pods}/${rest}`,
         read: async () => {
-          const answer = await answerOf(cluster, `${pods}/${rest}`, signal);
+          const answer = await answerOf(cluster, `${pods}/${rest}`, pod, signal);
           return redactLog(typeof answer === 'string' ? answer : JSON.stringify(answer));
         },
       }),
@@ -157,12 +160,20 @@ const REPEATS = 3;
 /**
  * The body, also if a component is not ready: then it contains the reason. @throws Error
  */
-async function answerOf(cluster: Reader, path: string, signal: AbortSignal): Promise<unknown> {
+async function answerOf(
+  cluster: Reader,
+  path: string,
+  pod: unknown,
+  signal: AbortSignal,
+): Promise<unknown> {
   let answer = await cluster.get(path, signal);
   for (let left = REPEATS; left > 0 && wasReset(answer); left--)
     answer = await cluster.get(path, signal);
   const { status, body, message } = answer;
   const isReason = status === 503 && path.endsWith('/readyz') && typeof body === 'string';
   if (status === 200 || isReason) return body;
+  // For a pod without a node, the API server answers 204 for a log, and 400 for a page.
+  const hasNoNode = textOf(property(pod, 'spec', 'nodeName')) === '';
+  if (hasNoNode && (status === 204 || status === 400)) return 'The pod has no node yet.\n';
   throw new Error(status === 404 ? 'it was deleted' : message);
 }

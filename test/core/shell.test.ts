@@ -17,7 +17,7 @@ const commandWords: ReadonlySet<string> = new Set([
   ...'sluice check drain history reach ranges status tail why'.split(' '),
   ...'kubectl oc annotate apply delete describe exec get label frr vtysh wide yaml'.split(' '),
   ...'bgpcloudconfiguration cluster clusteruserdefinednetwork cudnbgpconfig'.split(' '),
-  ...'egressip egressips events node pod pods statefulsets'.split(' '),
+  ...'deployments egressip egressips events node pod pods statefulsets'.split(' '),
 ]);
 
 /** What other sentences put behind a cause or a remedy. */
