@@ -89,7 +89,7 @@ async function measureOnce(): Promise<readonly Row[]> {
 }
 
 /** The service; `onIdle` is called each time when it has nothing left to decide. */
-function resting<W, I, A>(service: Service<W, I, A>, onIdle: () => void): Service<W, I, A> {
+export function resting<W, I, A>(service: Service<W, I, A>, onIdle: () => void): Service<W, I, A> {
   const notReadyReason = (state: W): string => {
     onIdle();
     return service.notReadyReason(state);

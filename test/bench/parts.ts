@@ -9,6 +9,7 @@ import { benchCloud } from './clouds.ts';
 import { benchBrokenWrites, benchSlowWrites } from './broken-writes.ts';
 import { benchDirect } from './direct.ts';
 import { benchEgress } from './egress.ts';
+import { benchHeadroom } from './headroom.ts';
 import { benchLargeMove } from './large-move.ts';
 import { benchMoveWithNamespaces, benchWhyPod } from './namespaces.ts';
 import { benchNorthbound } from './northbound.ts';
@@ -27,6 +28,7 @@ import { benchYear } from './year.ts';
 
 export const parts: Readonly<Record<string, Part>> = {
   assigner: computing(benchAssigner),
+  headroom: computing(benchHeadroom),
   claims: computing(benchClaims),
   'one-egressip': computing(benchOneEgressIP),
   probes: computing(benchProbes),
