@@ -75,7 +75,8 @@ export async function leftOut(
 const MAX_NAMED_SKIPS: number = 20;
 
 export const skippedText = (objects: readonly string[]): string =>
-  `not judged: ${list(objects, MAX_NAMED_SKIPS)}. Flux skips such a file, but kubectl applies it. ` +
+  `not judged: ${list(objects, MAX_NAMED_SKIPS)}. ` +
+  'Flux skips such a file, but kubectl applies it. ' +
   "Before you use kubectl, plan a copy without Flux's setting ssa or reconcile";
 
 /** How to get the objects that this one stands for; undefined = none of them is ours. */

@@ -140,7 +140,7 @@ function networkText({ objects, keepsNetwork }: BgpPlan): string {
   if (keepsNetwork)
     return 'FRR and route advertisements are on already, so the networking pods do not restart.\n';
   if (!objects.some(isNetworkChange)) return '';
-  return 'The change of network/cluster may restart the networking pods. Use a maintenance window.\n';
+  return 'Changing network/cluster may restart the networking pods. Use a maintenance window.\n';
 }
 
 function restartText({ restarts }: BgpPlan): string {

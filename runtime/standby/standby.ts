@@ -8,7 +8,7 @@ import { initialStats } from '../stats.ts';
 import { type FollowedLog, Follower } from './follower.ts';
 
 const CHECK_MS = 100;
-/** This many subjects take about 7 MB. For fewer, a second reading of the log would not be worth its time. */
+/** This many subjects take about 7 MB. For fewer, a second reading is not worth its time. */
 const MAX_NEW_SUBJECTS: number = 10_000;
 
 /** A service with what it runs on. */

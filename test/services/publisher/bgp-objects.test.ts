@@ -226,7 +226,7 @@ describe('the Network of the cluster', () => {
     assert.equal(event?.kind === 'ObjectPublished' && event.before, before);
   });
 
-  it('is not written when a field changes that Sluice only reads, also after a restart', async () => {
+  it('is not written for a field that Sluice only reads, also after a restart', async () => {
     const { bench } = await patched();
     bench.writes();
     assert.doesNotMatch(bench.outcomes()[0]?.summary ?? 'clusterNetwork', /clusterNetwork/);
