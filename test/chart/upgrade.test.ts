@@ -37,6 +37,7 @@ const releases = [
   '179860f',
   '8f238fc',
   'ff87891',
+  '9b9efd9',
 ] as const;
 
 const admission = '/apis/admissionregistration.k8s.io/v1';
@@ -216,6 +217,7 @@ describe('an upgrade of the chart', function () {
     ['179860f', 1],
     ['8f238fc', 1],
     ['ff87891', 1],
+    ['9b9efd9', 1],
   ] as const)
     it(`from ${commit} keeps the streams, and sre can tail (${replicas} NATS)`, async () => {
       const values = asArgs({ 'nats.replicas': replicas });

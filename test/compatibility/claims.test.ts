@@ -29,6 +29,7 @@ const releases = [
   { commit: '179860f', version: '0.8.0', hasRecords: true },
   { commit: '8f238fc', version: '0.9.0', hasRecords: true },
   { commit: 'ff87891', version: '0.10.0', hasRecords: true },
+  { commit: '9b9efd9', version: '0.11.0', hasRecords: true },
 ] as const;
 
 const claimIn = (tenant: string, more = {}): ApiObject =>

@@ -21,6 +21,7 @@ const upgrades = [
   ['179860f', '--reset-then-reuse-values'],
   ['8f238fc', '--reset-then-reuse-values'],
   ['ff87891', '--reset-then-reuse-values'],
+  ['9b9efd9', '--reset-then-reuse-values'],
 ] as const;
 
 const eventsOf = async (cluster: Cluster): Promise<string[]> =>

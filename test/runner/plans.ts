@@ -104,6 +104,7 @@ const features: readonly string[] = [
   'servers/suite/{aws,safety,ways}.test.ts',
   'servers/clouds/moves.test.ts',
   'servers/cli/{page,pools-webhook,slow-link,sluice,support-bundle-process,tail-follow}.test.ts',
+  'servers/cli/obstacles.test.ts',
 ];
 
 /** The faults for which Sluice has its own clients of NATS and Kubernetes (ADR 5, ADR 17). */
@@ -116,7 +117,7 @@ const clientFaults: readonly string[] = [
 const withKubeletsOrLab: readonly string[] = ['e2e/**', 'real/{bgp,egress,rollouts}/**'];
 
 /** Upgrades from these repeat what those from the releases before and after them show. */
-const middleReleases: readonly string[] = ['dbc25c0', '7f9ff4d', '22a8335', '179860f', '8f238fc'];
+const middleReleases: readonly string[] = ['dbc25c0', '7f9ff4d', '22a8335', '179860f', '8f238fc', 'ff87891'];
 const otherReleases: RegExp = new RegExp(
   `^${middleReleases.map((commit) => `(?!.*${commit})`).join('')}`,
 );
