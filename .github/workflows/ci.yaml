@@ -36,7 +36,7 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - run: sudo sh tools/debian.sh lua5.4 zsh prometheus
+      - run: sudo sh tools/debian.sh lua5.4 zsh prometheus prometheus-alertmanager
       - name: Allow the user namespace that a test makes
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: make test-more

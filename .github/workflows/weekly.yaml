@@ -33,7 +33,7 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/setup
       - uses: mamba-org/setup-micromamba@v2
-      - run: sudo sh tools/debian.sh lua5.4 zsh prometheus openvswitch-common podman crun docker-registry
+      - run: sudo sh tools/debian.sh lua5.4 zsh prometheus prometheus-alertmanager openvswitch-common podman crun docker-registry
       - name: Allow the user namespaces that tests make
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: sudo env "PATH=$PATH" CI=true MOTO=1 make test-hosted
