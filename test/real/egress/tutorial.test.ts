@@ -28,6 +28,10 @@ const serverCommand = documentedBlock(TUTORIAL, 'http.server');
 
 const POD = '/api/v1/namespaces/tutorial/pods/blue';
 const EXEC = 'kubectl -n tutorial exec blue --';
+const CREATE = 'kubectl create namespace tutorial\n';
+/** Where OpenShift enforces Pod Security, it labels each new namespace at once. */
+const RESTRICT =
+  'kubectl label namespace tutorial pod-security.kubernetes.io/enforce=restricted >/dev/null\n';
 
 describeRealEgress('the manual', function (ground) {
   this.timeout(180_000);
@@ -109,7 +113,9 @@ describeRealEgress('the manual', function (ground) {
   }
 
   async function outputOf(block: string): Promise<string> {
-    const [out] = await Promise.all([run(block), block.includes(' run blue') && startPod()]);
+    if (!block.includes(' run blue')) return run(block);
+    assert.ok(block.startsWith(CREATE), block);
+    const [out] = await Promise.all([run(block.replace(CREATE, CREATE + RESTRICT)), startPod()]);
     return out;
   }
 
