@@ -30,7 +30,7 @@ describe('the guide', () => {
     ['azure', 'awsSync.azure.clientID', 'AZURE_FEDERATED_TOKEN_FILE', []],
     ['azure', 'awsSync.credentialsRequest', 'AZURE_CREDENTIALS_FOLDER', []],
     ['google-cloud', 'awsSync.gcp.provider', 'GOOGLE_APPLICATION_CREDENTIALS', [MANAGED]],
-    ['aws', 'awsSync.roleArn', 'AWS_WEB_IDENTITY_TOKEN_FILE', [MANAGED]],
+    ['rosa', 'awsSync.roleArn', 'AWS_WEB_IDENTITY_TOKEN_FILE', [MANAGED]],
   ] as const)
     it(`${guide}.md installs with ${words}, and gives aws-sync a login`, async () => {
       const rendered = await renderedBy(guide, words, ...flags);

@@ -162,7 +162,6 @@ describeRealEgress('the manual', function (ground) {
       await placeWeb();
       for (const step of stepsOf(`docs/guide/${guide}.md`)) {
         if (step.prose.includes('`worker-1` loses power')) await lab.cut('worker-1');
-        if (step.prose.includes('`worker-1` is back')) await lab.repair('worker-1');
         await assertPrints(step, run);
       }
     });
