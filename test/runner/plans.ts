@@ -117,7 +117,14 @@ const clientFaults: readonly string[] = [
 const withKubeletsOrLab: readonly string[] = ['e2e/**', 'real/{bgp,egress,rollouts}/**'];
 
 /** Upgrades from these repeat what those from the releases before and after them show. */
-const middleReleases: readonly string[] = ['dbc25c0', '7f9ff4d', '22a8335', '179860f', '8f238fc', 'ff87891'];
+const middleReleases: readonly string[] = [
+  'dbc25c0',
+  '7f9ff4d',
+  '22a8335',
+  '179860f',
+  '8f238fc',
+  'ff87891',
+];
 const otherReleases: RegExp = new RegExp(
   `^${middleReleases.map((commit) => `(?!.*${commit})`).join('')}`,
 );

@@ -140,7 +140,7 @@
   summary: "N+1 not met: one more failed node leaves {{ $value }} egress IPs without a node"
   description: >-
     The nodes that match {{ $labels.selector }} cannot take over the addresses of each other.
-    Add a node.
+    Usually they need one more. For the reason, run: sluice plan --lose NODE
 - alert: SluiceRangeAlmostFull
   expr: min by (namespace, range) (sluice_range_free_ratio{SCOPE}) <= 0.1
   for: 15m

@@ -7,7 +7,7 @@ import { Headroom } from '../../../services/assigner/headroom/headroom.ts';
 import { Site, type WayName } from '../../cli/incident-world.ts';
 import { seeds, TIMEOUT_MS } from '../../seeds.ts';
 
-const SEEDS = seeds(20, 3);
+const SEEDS = seeds(20, 5);
 const STEPS = 25;
 
 function lossesOf(headroom: Headroom) {
