@@ -7,7 +7,7 @@ import { itemsIn } from '../../../dev/emulators/built-in/memory.ts';
 import { seeds, TIMEOUT_MS } from '../../seeds.ts';
 import { idleWays, Site, type WayName, ways } from '../incident-world.ts';
 
-const SEEDS = seeds(20, 2);
+const SEEDS = seeds(12, 5);
 const STEPS = 8;
 const MINUTE = 60_000;
 const NODE_NAMES = ['worker-4', 'worker-1'];
