@@ -5,7 +5,8 @@ import { EGRESS_ASSIGNABLE, EGRESS_NODE_SELECTOR } from '../../../core/annotatio
 import { parseJson, property, textOf } from '../../../core/json.ts';
 import { EGRESSIPS, NAMESPACES } from '../../../core/kinds.ts';
 import { assignedItems } from '../../../core/kube-object.ts';
-import { changeNode, deleteOwn, undrain } from './changes.ts';
+import { changeNode, undrain } from './changes.ts';
+import { deleteOwn } from './clean-up.ts';
 import type { Cluster } from './cluster.ts';
 import { echoFor, type Egress } from './profile.ts';
 import { needs, type Site } from './scenario.ts';
@@ -54,6 +55,14 @@ export class Addresses {
       await undrain(cluster, node);
       await this.label(node, pools[index]);
     }
+  }
+
+  /** Makes all nodes of the profile eligible, and returns the one that gets the address. */
+  async place(address: string): Promise<string> {
+    const { nodes } = this.#egress;
+    await this.begin(nodes.map(() => 'a'));
+    await this.create('blue', address, 'a');
+    return this.untilOn('blue', nodes);
   }
 
   /** In assist, there is only one pool. */

@@ -11,7 +11,7 @@ import {
 import { conditionsOf } from '../../../core/kube-object.ts';
 import { list } from '../../../core/sentences.ts';
 import { type Cloud, cloudOf } from './aws.ts';
-import { deleteOwn } from './changes.ts';
+import { deleteOwn } from './clean-up.ts';
 import { type Cluster, hasLabels, isOwn, isReady, type Manifest, nameOf } from './cluster.ts';
 import * as frr from './frr.ts';
 import { type Bgp, CONFIG_FILE, ROUTING_FILE, wrong } from './profile.ts';

@@ -1,16 +1,15 @@
 /** The scenarios of egress IPs in each way: the address, a drain, and the loss of a node. */
-import type { Report } from '../../../cli/reach/report.ts';
-import { WARM_UP_MS } from '../../../cli/reach/series.ts';
 import { canonicalAddress, familyOf } from '../../../core/address.ts';
 import { DRAIN, EGRESS_ASSIGNABLE, HOST_CIDRS } from '../../../core/annotations.ts';
 import { listOf, parseJson, textOf } from '../../../core/json.ts';
 import { crdOf, kinds } from '../../../core/kinds.ts';
 import type { KubeObject } from '../../../core/ports.ts';
 import { Addresses, NAMESPACE, POOL } from './addresses.ts';
-import { changeNode, recordOf, startNode, switchPower, untilNode } from './changes.ts';
+import { changeNode, recordOf } from './changes.ts';
 import { annotationsOf, isReady, labelsOf, nameOf } from './cluster.ts';
-import { echoFor, type Egress, EGRESS_FILE, type Refusal, wrong } from './profile.ts';
-import { leftOut, needs, type Part, type Scenario, type Site } from './scenario.ts';
+import { failOver } from './failover.ts';
+import { type Egress, EGRESS_FILE, type Refusal, wrong } from './profile.ts';
+import { leftOut, type Part, type Scenario, type Site } from './scenario.ts';
 import { selectorScenarios } from './selectors.ts';
 
 const TITLE: string = 'egress IPs';
@@ -77,13 +76,6 @@ const hostAddressesOf = (node: KubeObject): readonly string[] =>
     canonicalAddress(textOf(cidr).replace(/\/\d+$/, '')),
   );
 
-/** Makes all nodes of the profile eligible, and returns the one that gets the address. */
-async function place({ nodes }: Egress, addresses: Addresses, address: string): Promise<string> {
-  await addresses.begin(nodes.map(() => 'a'));
-  await addresses.create('blue', address, 'a');
-  return addresses.untilOn('blue', nodes);
-}
-
 function addressScenarios(
   { cluster }: Site,
   egress: Egress,
@@ -101,63 +93,17 @@ function addressScenarios(
   return [
     {
       title: `an ${family} address gets a node, and leaves it in a drain`,
-      run: async () => drain(await place(egress, addresses, address)),
+      run: async () => drain(await addresses.place(address)),
     },
     {
       title: `the echo server sees the ${family} address, also after a drain`,
       run: async () => {
         addresses.requireEcho(address);
-        const host = await place(egress, addresses, address);
+        const host = await addresses.place(address);
         await addresses.assertSeen('blue');
         await drain(host);
         await addresses.assertSeen('blue');
       },
     },
   ];
-}
-
-const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
-
-async function failOver({ cluster }: Site, egress: Egress, addresses: Addresses): Promise<string> {
-  const { power, nodes } = egress;
-  needs(power, 'the profile has no commands that stop and start a node');
-  const [first = ''] = egress.addresses;
-  const address = egress.addresses.find((one) => echoFor(egress, one)) ?? first;
-  const host = await place(egress, addresses, address);
-  const pod = echoFor(egress, address) ? addresses.ask('blue', '--duration=1h') : undefined;
-  let stopping: Promise<void> | undefined;
-  let moved = '';
-  try {
-    await pod?.hasSpoken;
-    // The probes of the other nodes and the rules of a new pod need a moment.
-    await addresses.staysOn('blue', host, WARM_UP_MS);
-    if (pod !== undefined) await addresses.assertSeen('blue');
-    const stoppedMs = performance.now();
-    stopping = switchPower(cluster, power, 'stop', host);
-    const moving = addresses.untilOn(
-      'blue',
-      nodes.filter((node) => node !== host),
-    );
-    const target = await Promise.race([moving, stopping.then(() => moving)]);
-    moved = `on ${target} ${seconds(performance.now() - stoppedMs)} after power.stop began`;
-    if (pod !== undefined) await addresses.assertSeen('blue');
-  } finally {
-    pod?.interrupt();
-    // A start must not overtake the stop.
-    await Promise.allSettled([stopping, pod?.ended]);
-  }
-  await stopping;
-  // Without this wait, the node would still look Ready right after its start.
-  await untilNode(cluster, host, false);
-  await startNode(cluster, power, host);
-  return pod === undefined ? moved : `${moved}; ${gapOf((await pod.ended).out)}`;
-}
-
-function gapOf(output: string): string {
-  const report = parseJson(output) as Report | undefined;
-  if (!report?.answered) throw new Error('Expected a pod that asks all the time, but found none');
-  const spans = report.incidents.map(({ time, ms }) => [Date.parse(time), Date.parse(time) + ms]);
-  if (spans.length === 0) return 'the echo server missed no request';
-  const times = spans.flat();
-  return `the echo server missed it for ${seconds(Math.max(...times) - Math.min(...times))}`;
 }

@@ -9,7 +9,7 @@ import { openCluster } from '../../../adapters/kubernetes/cluster.ts';
 import { kubeconfig } from '../../../adapters/kubernetes/kubeconfig.ts';
 import { printable } from '../../../core/sentences.ts';
 import { bgpPart } from './bgp.ts';
-import { cleanUp } from './changes.ts';
+import { cleanUp } from './clean-up.ts';
 import { Cluster } from './cluster.ts';
 import { egressPart } from './egress.ts';
 import { factsOf, inspect, leftoversOf } from './inspect.ts';

@@ -6,7 +6,7 @@ import { openCluster } from '../../../adapters/kubernetes/cluster.ts';
 import { kubeconfig } from '../../../adapters/kubernetes/kubeconfig.ts';
 import { CONFIGS, EGRESSIPS, FRR_CONFIGURATIONS, SESSIONS } from '../../../core/kinds.ts';
 import { bgpPart } from '../../e2e/suite/bgp.ts';
-import { cleanUp } from '../../e2e/suite/changes.ts';
+import { cleanUp } from '../../e2e/suite/clean-up.ts';
 import { Cluster } from '../../e2e/suite/cluster.ts';
 import { egressPart } from '../../e2e/suite/egress.ts';
 import { inspect } from '../../e2e/suite/inspect.ts';
