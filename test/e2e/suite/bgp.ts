@@ -14,7 +14,7 @@ import { type Cloud, cloudOf } from './aws.ts';
 import { deleteOwn } from './clean-up.ts';
 import { type Cluster, hasLabels, isOwn, isReady, type Manifest, nameOf } from './cluster.ts';
 import * as frr from './frr.ts';
-import { type Bgp, CONFIG_FILE, ROUTING_FILE, wrong } from './profile.ts';
+import { type Bgp, CONFIG_FILE, EGRESS_FILE, Refusal, ROUTING_FILE, wrong } from './profile.ts';
 import { leftOut, needs, type Part, type Scenario, type Site } from './scenario.ts';
 
 const TITLE: string = 'BGP routing';
@@ -33,6 +33,7 @@ export async function bgpPart(site: Site): Promise<Part> {
   if (!sluice.hasBgp) return leftOut(TITLE, 'BGP routing is switched off in Sluice');
   if (sluice.way.isShadow) return leftOut(TITLE, 'Sluice runs in shadow mode');
   await requireValid(site, bgp);
+  await requireNoOtherAdvertisements(site);
   const { config, routing } = bgp;
   const { routerNodeSelector, aws } = config.spec;
   const nodes = site.nodes.filter((node) => hasLabels(node, routerNodeSelector));
@@ -78,6 +79,17 @@ async function requireValid({ cluster, profile }: Site, { config, routing }: Bgp
   const user = namespaces.find((one) => hasLabels(one, { [CLUSTER_UDN]: name }));
   if (user !== undefined)
     throw wrong(profile, ROUTING_FILE, 'spec.network.name', `namespace ${nameOf(user)} uses it`);
+}
+
+/** Any RouteAdvertisements may select the suite's network, or the sessions of the profile. */
+async function requireNoOtherAdvertisements({ cluster, context }: Site): Promise<void> {
+  const others = (await cluster.list(ADVERTISEMENTS)).filter((one) => !frr.isOfSluice(one));
+  if (others.length === 0) return;
+  throw new Refusal(
+    `${context} has the RouteAdvertisements ${named(others.map(nameOf))}, which Sluice did not ` +
+      'make. Routes could then reach other neighbors than intended. ' +
+      `Remove them, or use a profile that has only ${EGRESS_FILE}`,
+  );
 }
 
 function routerOf({ profile }: Site, { config }: Bgp, node: frr.Router['node']): frr.Router {

@@ -5,7 +5,14 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseYaml } from '../../../adapters/yaml.ts';
 import { DRAIN, REMOVED_LABEL } from '../../../core/annotations.ts';
-import { CONFIGS, FRR_CONFIGURATIONS, FRR_PODS, NAMESPACES, NODES } from '../../../core/kinds.ts';
+import {
+  ADVERTISEMENTS,
+  CONFIGS,
+  FRR_CONFIGURATIONS,
+  FRR_PODS,
+  NAMESPACES,
+  NODES,
+} from '../../../core/kinds.ts';
 import type { ApiObject } from '../../../dev/controlplane/api.ts';
 import { repository } from '../../../dev/controlplane/go-module.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
@@ -112,6 +119,29 @@ describe('make test-e2e on a cluster that it must not harm', () => {
     await label('e2e');
     await assertRefuses(['test-e2e', 'routers'], /spec.network.name: namespace default uses it/);
     await label(null);
+  });
+
+  it('refuses BGP routing beside RouteAdvertisements that Sluice did not make', async () => {
+    const networkSelector = { matchLabels: { advertise: 'true' } };
+    const networks = {
+      networkSelectionType: 'ClusterUserDefinedNetworks',
+      clusterUserDefinedNetworkSelector: { networkSelector },
+    };
+    await suite.api.apply({
+      apiVersion: 'k8s.ovn.org/v1',
+      kind: 'RouteAdvertisements',
+      metadata: { name: 'by-hand' },
+      spec: {
+        advertisements: ['PodNetwork'],
+        nodeSelector: {},
+        frrConfigurationSelector: {},
+        networkSelectors: [networks],
+      },
+    });
+    await assertRefuses(['test-e2e', 'routers'], /RouteAdvertisements by-hand, which Sluice did/);
+    const { said } = await suite.run(['test-e2e', suite.profile({ 'egressip.yaml': egress })]);
+    assert.match(said, /^1 passed, 0 failed/m);
+    await suite.api.delete(`${ADVERTISEMENTS}/by-hand`);
   });
 
   it('builds no other target that is named as its profile', () =>
