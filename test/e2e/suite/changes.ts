@@ -3,7 +3,7 @@ import { DRAIN, EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../../core/annotatio
 import { parseJson } from '../../../core/json.ts';
 import { NODES } from '../../../core/kinds.ts';
 import type { KubeObject } from '../../../core/ports.ts';
-import { annotationsOf, type Cluster, labelsOf, nameOf } from './cluster.ts';
+import { annotationsOf, type Cluster, labelsOf } from './cluster.ts';
 
 /** It is written together with each change, so that a later run can undo what a killed one did. */
 const BEFORE: string = 'e2e.sluice.dev/before';
@@ -60,11 +60,14 @@ export async function undrain(cluster: Cluster, name: string): Promise<void> {
   });
 }
 
-export async function restoreNode(cluster: Cluster, node: KubeObject): Promise<void> {
-  const name = nameOf(node);
-  const { labels, annotations } = recordOf(node) ?? {};
+/** A node that is still off keeps that part of its record, so that the next run starts it. */
+export async function restoreNode(cluster: Cluster, name: string): Promise<void> {
+  const node = await cluster.get(`${NODES}/${name}`);
+  if (node === undefined) return;
+  const { labels, annotations, isStopped } = recordOf(node) ?? {};
   // If Sluice does not return the label, the patch below does.
   if (REMOVED_LABEL in annotationsOf(node)) await undrain(cluster, name).catch(() => undefined);
-  const metadata = { labels, annotations: { ...annotations, [BEFORE]: null } };
+  const record = isStopped ? JSON.stringify({ isStopped }) : null;
+  const metadata = { labels, annotations: { ...annotations, [BEFORE]: record } };
   await cluster.patch(`${NODES}/${name}`, { metadata });
 }

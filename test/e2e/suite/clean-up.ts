@@ -3,7 +3,7 @@ import { kinds, NODES } from '../../../core/kinds.ts';
 import type { KubeObject } from '../../../core/ports.ts';
 import { recordOf, restoreNode } from './changes.ts';
 import { type Cluster, isOwn, nameOf } from './cluster.ts';
-import { startNode } from './power.ts';
+import { ensureRunning } from './power.ts';
 import type { Egress } from './profile.ts';
 
 /** All that the suite makes, in the order in which it can go. */
@@ -54,8 +54,8 @@ export async function cleanUp(cluster: Cluster, power: Egress['power']): Promise
       return '';
     });
     const restore = async (node: KubeObject): Promise<void> => {
-      if (recordOf(node)?.isStopped) await startNode(cluster, power, nameOf(node));
-      await restoreNode(cluster, node);
+      if (recordOf(node)?.isStopped) await attempt(ensureRunning(cluster, power, nameOf(node)));
+      await restoreNode(cluster, nameOf(node));
     };
     await Promise.all(nodes.filter(recordOf).map((node) => attempt(restore(node))));
   };

@@ -26,6 +26,12 @@ export interface Manifest {
 /** Returns what it has found instead of the expected state, or ''. */
 export type Look = () => Promise<string>;
 
+/** One of the cluster's two limits, or milliseconds. */
+type Limit = 'short' | 'long' | number;
+
+/** A look throws this error when more waiting cannot help. It ends the wait at once. */
+export class FinalError extends Error {}
+
 export class Cluster {
   readonly api: OpenCluster;
   /** It ends each wait. */
@@ -77,11 +83,14 @@ export class Cluster {
   }
 
   /** Waits for a state. The API server may be away meanwhile, as when OpenShift restarts it. */
-  async until(expected: string, look: Look, limit: 'short' | 'long' = 'short'): Promise<void> {
-    const limitMs = this.limitsMs[limit];
+  async until(expected: string, look: Look, limit: Limit = 'short'): Promise<void> {
+    const limitMs = typeof limit === 'number' ? limit : this.limitsMs[limit];
     let saidMs = performance.now();
     for (const endMs = performance.now() + limitMs; ; await this.pause(POLL_MS)) {
-      const found = await look().catch((error: Error) => `an error: ${error.message}`);
+      const found = await look().catch((error: Error) => {
+        if (error instanceof FinalError) throw error;
+        return `an error: ${error.message}`;
+      });
       if (found === '') return;
       if (performance.now() >= endMs)
         throw new Error(`Expected ${expected} within ${limitMs / 1_000} s, but found ${found}`);

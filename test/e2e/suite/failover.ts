@@ -3,7 +3,7 @@ import type { Report } from '../../../cli/reach/report.ts';
 import { WARM_UP_MS } from '../../../cli/reach/series.ts';
 import { parseJson } from '../../../core/json.ts';
 import type { Addresses } from './addresses.ts';
-import { startNode, switchPower, untilNode } from './power.ts';
+import { ensureRunning, stopNode, untilNotReady } from './power.ts';
 import { echoFor, type Egress } from './profile.ts';
 import { needs, type Site } from './scenario.ts';
 
@@ -28,7 +28,7 @@ export async function failOver(
     await addresses.staysOn('blue', host, WARM_UP_MS);
     if (pod !== undefined) await addresses.assertSeen('blue');
     const stoppedMs = performance.now();
-    stopping = switchPower(cluster, power, 'stop', host);
+    stopping = stopNode(cluster, power, host);
     const moving = addresses.untilOn(
       'blue',
       nodes.filter((node) => node !== host),
@@ -42,9 +42,8 @@ export async function failOver(
     await Promise.allSettled([stopping, pod?.ended]);
   }
   await stopping;
-  // Without this wait, the node would still look Ready right after its start.
-  await untilNode(cluster, host, false);
-  await startNode(cluster, power, host);
+  await untilNotReady(cluster, host);
+  await ensureRunning(cluster, power, host);
   return pod === undefined ? moved : `${moved}; ${gapOf((await pod.ended).out)}`;
 }
 
