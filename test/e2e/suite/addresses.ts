@@ -7,7 +7,7 @@ import { EGRESSIPS, NAMESPACES } from '../../../core/kinds.ts';
 import { assignedItems } from '../../../core/kube-object.ts';
 import { changeNode, undrain } from './changes.ts';
 import { deleteOwn } from './clean-up.ts';
-import type { Cluster } from './cluster.ts';
+import { cloudPathOf, type Cluster } from './cluster.ts';
 import { echoFor, type Egress } from './profile.ts';
 import { needs, type Site } from './scenario.ts';
 import { type Command, sluice } from './sluice.ts';
@@ -106,6 +106,13 @@ export class Addresses {
       return differenceOf(hosts, nodes);
     });
     return hosts[0] ?? '';
+  }
+
+  /** On a cloud, the request for a move comes long before the status shows it. */
+  async hasBegunToLeave(colour: Colour, node: string): Promise<boolean> {
+    const request = await this.#cluster.get(cloudPathOf(this.#given.get(colour) ?? ''));
+    if (request !== undefined && property(request.spec, 'node') !== node) return true;
+    return !(await this.#hostsOf(colour)).includes(node);
   }
 
   staysOn(colour: Colour, node: string, ms: number): Promise<void> {

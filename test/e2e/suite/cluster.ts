@@ -1,9 +1,12 @@
 /** The Kubernetes API as the suite uses it. Each write of the suite is one of these three. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OpenCluster } from '../../../adapters/kubernetes/cluster.ts';
+import { parseAddress } from '../../../core/address.ts';
 import type { Labels } from '../../../core/annotations.ts';
+import { must } from '../../../core/assert.ts';
+import { cloudName } from '../../../core/cloud-private-ip.ts';
 import { listOf, property } from '../../../core/json.ts';
-import { kinds } from '../../../core/kinds.ts';
+import { CLOUD_PRIVATE_IP_CONFIGS, kinds } from '../../../core/kinds.ts';
 import { conditionsOf, textsOf } from '../../../core/kube-object.ts';
 import type { KubeAnswer, KubeObject, KubeRequest } from '../../../core/ports.ts';
 import { printable } from '../../../core/sentences.ts';
@@ -130,6 +133,10 @@ export const hasLabels = (object: KubeObject, labels: Labels = {}): boolean =>
   Object.entries(labels).every(([key, value]) => labelsOf(object)[key] === value);
 
 export const isOwn = (object: KubeObject): boolean => OWN in labelsOf(object);
+
+/** The path of the CloudPrivateIPConfig of a valid address. */
+export const cloudPathOf = (address: string): string =>
+  `${CLOUD_PRIVATE_IP_CONFIGS}/${cloudName(must(parseAddress(address), 'an address'))}`;
 
 /** Of a node or a pod. */
 export const isReady = (object: KubeObject | undefined): boolean =>

@@ -1,19 +1,22 @@
 /** The scenario in which a node loses its power. */
 import type { Report } from '../../../cli/reach/report.ts';
 import { WARM_UP_MS } from '../../../cli/reach/series.ts';
+import { EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../../core/annotations.ts';
 import { parseJson } from '../../../core/json.ts';
+import { NODES } from '../../../core/kinds.ts';
 import type { Addresses } from './addresses.ts';
+import { annotationsOf, type Cluster, FinalError, labelsOf } from './cluster.ts';
 import { ensureRunning, stopNode, untilNotReady } from './power.ts';
 import { echoFor, type Egress } from './profile.ts';
 import { needs, type Site } from './scenario.ts';
 
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
 
-export async function failOver(
-  { cluster }: Site,
-  egress: Egress,
-  addresses: Addresses,
-): Promise<string> {
+const ADVICE: string =
+  "Check that power.stop cuts the power, and that no firewall hides the host's port from Sluice";
+
+export async function failOver(site: Site, egress: Egress, addresses: Addresses): Promise<string> {
+  const { cluster, sluice } = site;
   const { power, nodes } = egress;
   needs(power, 'the profile has no commands that stop and start a node');
   const [first = ''] = egress.addresses;
@@ -22,6 +25,7 @@ export async function failOver(
   const pod = echoFor(egress, address) ? addresses.ask('blue', '--duration=1h') : undefined;
   let stopping: Promise<void> | undefined;
   let moved = '';
+  let isBySluice = false;
   try {
     await pod?.hasSpoken;
     // The probes of the other nodes and the rules of a new pod need a moment.
@@ -29,11 +33,12 @@ export async function failOver(
     if (pod !== undefined) await addresses.assertSeen('blue');
     const stoppedMs = performance.now();
     stopping = stopNode(cluster, power, host);
-    const moving = addresses.untilOn(
+    await untilLeaving(cluster, addresses, { address, host }, stopping);
+    isBySluice = sluice.way.chooses === 'sluice' || (await isUnlabelledBySluice(cluster, host));
+    const target = await addresses.untilOn(
       'blue',
       nodes.filter((node) => node !== host),
     );
-    const target = await Promise.race([moving, stopping.then(() => moving)]);
     moved = `on ${target} ${seconds(performance.now() - stoppedMs)} after power.stop began`;
     if (pod !== undefined) await addresses.assertSeen('blue');
   } finally {
@@ -44,7 +49,35 @@ export async function failOver(
   await stopping;
   await untilNotReady(cluster, host);
   await ensureRunning(cluster, power, host);
-  return pod === undefined ? moved : `${moved}; ${gapOf((await pod.ended).out)}`;
+  const measured = pod === undefined ? moved : `${moved}; ${gapOf((await pod.ended).out)}`;
+  needs(
+    isBySluice,
+    `OVN-Kubernetes moved the address before Sluice acted: ${measured}. ` +
+      `${ADVICE}. See: sluice history node/${host}`,
+  );
+  return measured;
+}
+
+/** The stop command may end long after the move. If it fails earlier, the wait ends with it. */
+function untilLeaving(
+  cluster: Cluster,
+  addresses: Addresses,
+  { address, host }: Readonly<Record<'address' | 'host', string>>,
+  stopping: Promise<void>,
+): Promise<void> {
+  let failure: Error | undefined;
+  stopping.catch((error: Error) => (failure = error));
+  return cluster.until(`${address} to leave ${host}`, async () => {
+    if (failure !== undefined) throw new FinalError(failure.message);
+    return (await addresses.hasBegunToLeave('blue', host)) ? '' : `it on ${host}`;
+  });
+}
+
+/** In assist, this removal is all that Sluice adds to a failover. */
+async function isUnlabelledBySluice(cluster: Cluster, name: string): Promise<boolean> {
+  const node = await cluster.get(`${NODES}/${name}`);
+  if (node === undefined) return false;
+  return REMOVED_LABEL in annotationsOf(node) && !(EGRESS_ASSIGNABLE in labelsOf(node));
 }
 
 function gapOf(output: string): string {

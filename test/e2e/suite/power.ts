@@ -32,7 +32,7 @@ const isNodeReady = async (cluster: Cluster, name: string): Promise<boolean> =>
 export async function stopNode(cluster: Cluster, power: Power, name: string): Promise<void> {
   await changeNode(cluster, name, { isStopped: true });
   const failure = await runCommand(cluster, power, 'stop', name);
-  if (failure !== '') throw new FinalError(`Expected ${name} to stop, but found ${failure}`);
+  if (failure !== '') throw new Error(`Expected ${name} to stop, but found ${failure}`);
 }
 
 export function untilNotReady(cluster: Cluster, name: string): Promise<void> {

@@ -14,6 +14,7 @@ addresses: [203.0.113.200, "2001:db8:113::200"]
 # image: registry.example/curl:8
 
 # With these commands the suite measures a failover. They run on your machine, with the node's name in $NODE.
+# The first must cut the power: in assist, Sluice leaves an orderly shutdown to OVN-Kubernetes.
 # power:
 #   stop: virsh destroy "$NODE"
 #   start: virsh start "$NODE"
