@@ -44,23 +44,23 @@ export class Addresses {
     return this.#site.sluice.way.chooses === 'built-in';
   }
 
-  /** Begins a scenario without EgressIPs. `pools` has the pool of each node of the profile. */
-  async begin(pools: readonly string[]): Promise<void> {
+  /** Begins a scenario without EgressIPs. `pools` has the nodes that are in a pool. */
+  async begin(pools: Readonly<Record<string, string>>): Promise<void> {
     const cluster = this.#cluster;
     this.#scenario++;
     await deleteOwn(cluster, ['EgressIP']);
     if ((await cluster.get(`${NAMESPACES}/${NAMESPACE}`)) === undefined)
       await cluster.create({ kind: 'Namespace', metadata: { name: NAMESPACE } });
-    for (const [index, node] of this.#egress.nodes.entries()) {
+    for (const node of this.#egress.nodes) {
       await undrain(cluster, node);
-      await this.label(node, pools[index]);
+      await this.label(node, pools[node]);
     }
   }
 
   /** Makes all nodes of the profile eligible, and returns the one that gets the address. */
   async place(address: string): Promise<string> {
     const { nodes } = this.#egress;
-    await this.begin(nodes.map(() => 'a'));
+    await this.begin(Object.fromEntries(nodes.map((node) => [node, 'a'])));
     await this.create('blue', address, 'a');
     return this.untilOn('blue', nodes);
   }

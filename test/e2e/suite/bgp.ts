@@ -12,7 +12,8 @@ import { conditionsOf } from '../../../core/kube-object.ts';
 import { list } from '../../../core/sentences.ts';
 import { type Cloud, cloudOf } from './aws.ts';
 import { deleteOwn } from './clean-up.ts';
-import { type Cluster, hasLabels, isOwn, isReady, type Manifest, nameOf } from './cluster.ts';
+import { type Cluster, hasLabels, isOwn, type Manifest, nameOf } from './cluster.ts';
+import { unfitnessOf } from './fitness.ts';
 import * as frr from './frr.ts';
 import { type Bgp, CONFIG_FILE, EGRESS_FILE, Refusal, ROUTING_FILE, wrong } from './profile.ts';
 import { leftOut, needs, type Part, type Scenario, type Site } from './scenario.ts';
@@ -37,11 +38,9 @@ export async function bgpPart(site: Site): Promise<Part> {
   const { config, routing } = bgp;
   const { routerNodeSelector, aws } = config.spec;
   const nodes = site.nodes.filter((node) => hasLabels(node, routerNodeSelector));
-  const down = nodes.find((node) => !isReady(node));
-  if (nodes.length === 0 || down !== undefined) {
-    const problem = down ? `${nameOf(down)} is not Ready` : 'no node has these labels';
-    throw wrong(profile, CONFIG_FILE, 'spec.routerNodeSelector', problem);
-  }
+  const unfit = nodes.map((node) => unfitnessOf(site, node)).find(Boolean);
+  const problem = nodes.length === 0 ? 'no node has these labels' : unfit;
+  if (problem !== undefined) throw wrong(profile, CONFIG_FILE, 'spec.routerNodeSelector', problem);
   const cloud = aws && (await cloudOf(site, config, nodes));
   const routers = cloud?.routers ?? nodes.map((node) => routerOf(site, bgp, node));
   const restarted = (await frr.unshared(cluster, routers)).map(({ node }) => nameOf(node));

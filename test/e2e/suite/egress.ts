@@ -5,9 +5,10 @@ import { listOf, parseJson, textOf } from '../../../core/json.ts';
 import { crdOf, kinds } from '../../../core/kinds.ts';
 import type { KubeObject } from '../../../core/ports.ts';
 import { Addresses, NAMESPACE, POOL } from './addresses.ts';
-import { changeNode, recordOf } from './changes.ts';
-import { annotationsOf, isReady, labelsOf, nameOf } from './cluster.ts';
+import { changeNode } from './changes.ts';
+import { annotationsOf, labelsOf, nameOf } from './cluster.ts';
 import { failOver } from './failover.ts';
+import { possibleHosts, unfitnessOf } from './fitness.ts';
 import { type Egress, EGRESS_FILE, type Refusal, wrong } from './profile.ts';
 import { leftOut, type Part, type Scenario, type Site } from './scenario.ts';
 import { selectorScenarios } from './selectors.ts';
@@ -30,7 +31,6 @@ export async function egressPart(site: Site): Promise<Part> {
     JSON.stringify(crd ?? {}).includes('"egressNodeSelector"'),
   );
   const label = way.chooses === 'built-in' ? EGRESS_ASSIGNABLE : POOL;
-  const families = [...Map.groupBy(egress.addresses, familyOf).values()];
   return {
     title: TITLE,
     actions: [
@@ -41,7 +41,9 @@ export async function egressPart(site: Site): Promise<Part> {
     ],
     lasting: [],
     scenarios: [
-      ...families.flatMap(([address = '']) => addressScenarios(site, egress, addresses, address)),
+      ...firstOfEachFamily(egress).flatMap((address) =>
+        addressScenarios(site, egress, addresses, address),
+      ),
       ...selectorScenarios(site, egress, addresses),
       {
         title: 'the address leaves a node that stops',
@@ -51,15 +53,15 @@ export async function egressPart(site: Site): Promise<Part> {
   };
 }
 
-function requireFit({ profile, nodes, sluice }: Site, egress: Egress): void {
+function requireFit(site: Site, egress: Egress): void {
+  const { profile, nodes, sluice } = site;
   const refusal = (field: string, problem: string): Refusal =>
     wrong(profile, EGRESS_FILE, field, problem);
   for (const name of egress.nodes) {
     const node = nodes.find((one) => nameOf(one) === name);
     if (node === undefined) throw refusal('nodes', `the cluster has no node ${name}`);
-    if (!isReady(node) && !recordOf(node)?.isStopped)
-      throw refusal('nodes', `${name} is not Ready`);
-    if (DRAIN in annotationsOf(node)) throw refusal('nodes', `${name} is drained`);
+    const unfitness = unfitnessOf(site, node);
+    if (unfitness !== '') throw refusal('nodes', unfitness);
   }
   const others = nodes.filter((node) => !egress.nodes.includes(nameOf(node)));
   const labelled = others.find((node) => EGRESS_ASSIGNABLE in labelsOf(node));
@@ -69,7 +71,18 @@ function requireFit({ profile, nodes, sluice }: Site, egress: Egress): void {
     const owner = nodes.find((node) => hostAddressesOf(node).includes(canonicalAddress(address)));
     if (owner !== undefined) throw refusal('addresses', `${address} belongs to ${nameOf(owner)}`);
   }
+  // Only the scenarios with selectors use the second address of the list.
+  const forSelectors = sluice.way.chooses === 'sluice' ? egress.addresses.slice(0, 2) : [];
+  for (const address of [...firstOfEachFamily(egress), ...forSelectors]) {
+    const [host, other] = possibleHosts(site, egress, [address]);
+    if (other !== undefined) continue;
+    const found = host === undefined ? 'none of the nodes' : `only ${host}`;
+    throw refusal('addresses', `${found} can host ${address}. It needs two nodes in its subnet`);
+  }
 }
+
+const firstOfEachFamily = ({ addresses }: Egress): readonly string[] =>
+  [...Map.groupBy(addresses, familyOf).values()].map(([address = '']) => address);
 
 const hostAddressesOf = (node: KubeObject): readonly string[] =>
   listOf(parseJson(annotationsOf(node)[HOST_CIDRS] ?? '')).map((cidr) =>

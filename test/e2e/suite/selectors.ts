@@ -2,6 +2,7 @@
 import { EGRESSIPS } from '../../../core/kinds.ts';
 import { type Addresses, nodesIn } from './addresses.ts';
 import type { Cluster } from './cluster.ts';
+import { possibleHosts } from './fitness.ts';
 import { echoFor, type Egress } from './profile.ts';
 import { needs, type Scenario, type Site } from './scenario.ts';
 
@@ -9,23 +10,32 @@ import { needs, type Scenario, type Site } from './scenario.ts';
 const STEADY_MS: number = 3_000;
 
 export function selectorScenarios(
-  { cluster, sluice }: Site,
+  site: Site,
   egress: Egress,
   addresses: Addresses,
 ): readonly Scenario[] {
-  const [one = '', two = '', three] = egress.nodes;
+  const { cluster, sluice } = site;
   const [first = '', second] = egress.addresses;
+  const [one = '', two = '', three] = possibleHosts(site, egress, [first]);
 
-  /** Begins with the address on the first node, which alone is in the pool a. */
-  async function onFirstNode(address: string = first): Promise<void> {
-    await addresses.begin(['a', 'b']);
+  /** Returns the second address, and two nodes that can host both addresses. */
+  function withSecond(): Readonly<Record<'address' | 'left' | 'right', string>> {
+    needs(second, 'the profile has only one address');
+    const [left = '', right] = possibleHosts(site, egress, [first, second]);
+    needs(right, `no two nodes can host both ${first} and ${second}`);
+    return { address: second, left, right };
+  }
+
+  /** Begins with the address on `host`, which alone is in the pool a. `other` is in the pool b. */
+  async function beginOn(host: string, other: string, address: string = first): Promise<void> {
+    await addresses.begin({ [host]: 'a', [other]: 'b' });
     await addresses.create('blue', address, 'a');
-    await addresses.untilOn('blue', [one]);
+    await addresses.untilOn('blue', [host]);
   }
 
   const scenarios: Readonly<Record<string, Scenario['run']>> = {
     'an address goes only to a node that its selector matches': async () => {
-      await addresses.begin(['b', 'a']);
+      await addresses.begin({ [one]: 'b', [two]: 'a' });
       await eachStatus(
         cluster,
         `only ${two}`,
@@ -38,42 +48,43 @@ export function selectorScenarios(
       );
     },
     'an address leaves a node that loses its label': async () => {
-      await onFirstNode();
+      await beginOn(one, two);
       await addresses.label(two, 'a');
       await addresses.label(one, undefined);
       await addresses.untilOn('blue', [two]);
     },
     'a node that gets the label gets the next address': async () => {
-      needs(second, 'the profile has only one address');
-      await onFirstNode();
-      await addresses.label(two, 'a');
-      await addresses.staysOn('blue', one, STEADY_MS);
-      await addresses.create('green', second, 'a');
-      await addresses.untilOn('green', [two]);
+      const { address, left, right } = withSecond();
+      await beginOn(left, right);
+      await addresses.label(right, 'a');
+      await addresses.staysOn('blue', left, STEADY_MS);
+      await addresses.create('green', address, 'a');
+      await addresses.untilOn('green', [right]);
     },
     'the echo server sees an address that a selector restricts': async () => {
       const address = egress.addresses.find((some) => echoFor(egress, some)) ?? first;
       addresses.requireEcho(address);
-      await onFirstNode(address);
+      const [host = '', other = ''] = possibleHosts(site, egress, [address]);
+      await beginOn(host, other, address);
       await addresses.assertSeen('blue');
-      await addresses.staysOn('blue', one, STEADY_MS);
+      await addresses.staysOn('blue', host, STEADY_MS);
     },
     'two EgressIPs keep to their own pools': async () => {
-      needs(second, 'the profile has only one address');
-      await addresses.begin(['b', 'a']);
+      const { address, left, right } = withSecond();
+      await addresses.begin({ [left]: 'b', [right]: 'a' });
       await addresses.create('blue', first, 'a');
-      await addresses.create('green', second, 'b');
-      await addresses.untilOn('blue', [two]);
-      await addresses.untilOn('green', [one]);
-      await addresses.staysOn('blue', two, STEADY_MS);
+      await addresses.create('green', address, 'b');
+      await addresses.untilOn('blue', [right]);
+      await addresses.untilOn('green', [left]);
+      await addresses.staysOn('blue', right, STEADY_MS);
     },
     'an address follows a new selector': async () => {
-      await onFirstNode();
+      await beginOn(one, two);
       await addresses.select('blue', 'b');
       await addresses.untilOn('blue', [two]);
     },
     'a label and a selector that change together leave the address on one node': async () => {
-      await onFirstNode();
+      await beginOn(one, two);
       if (three !== undefined) await addresses.label(three, 'a');
       await eachStatus(
         cluster,

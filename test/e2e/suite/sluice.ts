@@ -18,6 +18,8 @@ export interface Installation {
   readonly hasBgp: boolean;
   /** `watcher 0.11.0`, for each component. */
   readonly versions: readonly string[];
+  /** Only Sluice knows which taints drain a node: those in SLUICE_DRAIN_ON. */
+  readonly drainedByTaint: readonly string[];
 }
 
 /** As for each command, NATS_URL leads to a log that is not in the cluster. */
@@ -50,7 +52,13 @@ export async function readInstallation(
       return `${service} ${running.join(' and ') || 'not running'}`;
     });
     const way = wayOf(reported.way, reported.mode);
-    return { way, platform: observed.platform, hasBgp: observed.bgp !== 'off', versions };
+    const nodes = await readLatest(log, ['watcher'], signal, 'node.*');
+    const drainedByTaint = nodes
+      .flatMap(({ event }) => (event.kind === 'NodeObserved' ? event.node : []))
+      .filter(({ drainReason }) => drainReason?.startsWith('taint '))
+      .map(({ name }) => name);
+    const hasBgp = observed.bgp !== 'off';
+    return { way, platform: observed.platform, hasBgp, versions, drainedByTaint };
   });
 }
 

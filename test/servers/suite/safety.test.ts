@@ -106,6 +106,7 @@ describe('make test-e2e on a cluster that it must not harm', () => {
       ['egressip.yaml', { ...egress, nodes: [...nodes, 'typo'] }, 'nodes: .* no node typo'],
       ['egressip.yaml', { ...egress, nodes: nodes.slice(1) }, 'nodes: add worker-1'],
       ['egressip.yaml', { ...egress, addresses: ['203.0.113.12'] }, 'addresses: .* worker-2'],
+      ['egressip.yaml', { ...egress, addresses: ['192.0.2.9'] }, 'addresses: none of the nodes'],
     ] as const;
     for (const [file, content, field] of cases) {
       const profile = suite.profile({ [file]: content }, 'routers');

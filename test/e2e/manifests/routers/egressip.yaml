@@ -1,9 +1,11 @@
 # This file is no Kubernetes object. Without it, egress IPs are not tested.
 
 # The suite may label and drain these nodes, two or more. In assist, list each node that has the egress label.
+# Each must be Ready, and neither drained nor cordoned.
 nodes: [worker-1, worker-2, worker-3, worker-4]
 
-# These addresses must be free in the network of each of those nodes. Two scenarios need a second address.
+# Each address must be free, and in the subnet of two or more of those nodes.
+# Two scenarios need a second address, on the same nodes as the first.
 addresses: [203.0.113.200, "2001:db8:113::200"]
 
 # A server outside the cluster that answers with the source address, as for `sluice reach`; one for each family.
