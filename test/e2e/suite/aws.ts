@@ -2,6 +2,7 @@
 import * as sdk from '@aws-sdk/client-ec2';
 import { transportOf } from '../../../adapters/aws/transport.ts';
 import { property, textOf } from '../../../core/json.ts';
+import { NODES } from '../../../core/kinds.ts';
 import type { KubeObject } from '../../../core/ports.ts';
 import { list } from '../../../core/sentences.ts';
 import { changeNode } from './changes.ts';
@@ -155,19 +156,24 @@ export async function cloudOf(
           .map((id) => `none for ${nameOf(node)} at ${id}`),
       );
     });
+  const peersOf = async (of: readonly Machine[]): Promise<readonly string[]> => {
+    const addresses = of.map(({ address }) => address);
+    const left = (await ec2.peers()).filter((one) => addresses.includes(one.PeerAddress ?? ''));
+    return left.map(({ RouteServerPeerId, State }) => `${RouteServerPeerId} ${State}`);
+  };
   const untilNoPeers = (of: readonly Machine[]): Promise<void> =>
-    until(`no peer for ${list(of.map(({ node }) => nameOf(node)))}`, async () => {
-      const addresses = of.map(({ address }) => address);
-      const left = (await ec2.peers()).filter((one) => addresses.includes(one.PeerAddress ?? ''));
-      return left.map(({ RouteServerPeerId, State }) => `${RouteServerPeerId} ${State}`);
-    });
+    until(`no peer for ${list(of.map(({ node }) => nameOf(node)))}`, () => peersOf(of));
   const untilChecks = (of: readonly KubeObject[], isOn: boolean): Promise<void> =>
-    until(`the source/destination checks ${isOn ? 'on' : 'off'}`, async () => {
-      const others = [...(await ec2.interfaces(of))].filter(
-        ([, one]) => one?.SourceDestCheck !== isOn,
-      );
-      return others.map(([name]) => `that of ${name} ${isOn ? 'off' : 'on'}`);
-    });
+    until(`the source/destination checks ${isOn ? 'on' : 'off'}`, () => otherChecks(of, isOn));
+  const otherChecks = async (
+    of: readonly KubeObject[],
+    isOn: boolean,
+  ): Promise<readonly string[]> => {
+    const others = [...(await ec2.interfaces(of))].filter(
+      ([, one]) => one?.SourceDestCheck !== isOn,
+    );
+    return others.map(([name]) => `that of ${name} ${isOn ? 'off' : 'on'}`);
+  };
   const disturbable = async (): Promise<Machine> => {
     const alone = (await unshared(cluster, routers)) as readonly Machine[];
     // Sluice keeps the peers of a subnet's last router for ten minutes.
@@ -183,15 +189,26 @@ export async function cloudOf(
     needs(label, 'routerNodeSelector has no label that only you use');
     const machine = await disturbable();
     const { node } = machine;
-    await changeNode(cluster, nameOf(node), { labels: { [label]: null } });
+    const name = nameOf(node);
+    const checked = restores && machine.wasChecked && !forwards(node) ? [node] : [];
+    let isLabelBack = false;
+    const look = async (): Promise<readonly string[]> => {
+      const now = await cluster.get(`${NODES}/${name}`);
+      isLabelBack = now !== undefined && hasLabels(now, spec.routerNodeSelector);
+      if (isLabelBack) return [];
+      const peers = await peersOf([machine]);
+      return peers.length > 0 || checked.length === 0 ? peers : otherChecks(checked, true);
+    };
+    await changeNode(cluster, name, { labels: { [label]: null } });
     try {
-      await untilNoPeers([machine]);
-      if (restores && machine.wasChecked && !forwards(node)) await untilChecks([node], true);
+      await until(`no peer for ${name}${checked.length > 0 ? ' and its check on' : ''}`, look);
     } finally {
-      await changeNode(cluster, nameOf(node), { labels: spec.routerNodeSelector });
+      await changeNode(cluster, name, { labels: spec.routerNodeSelector });
     }
+    // Even a short loss of the label may have cost a peer, which the next scenario needs.
     await untilPeers();
     await untilChecks([node], false);
+    needs(!isLabelBack, `a machine pool or another tool puts the label ${label} back on ${name}`);
   }
 
   async function deletePeer(): Promise<void> {

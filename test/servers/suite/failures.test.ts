@@ -5,12 +5,14 @@ import * as sdk from '@aws-sdk/client-ec2';
 import { openCluster } from '../../../adapters/kubernetes/cluster.ts';
 import { kubeconfig } from '../../../adapters/kubernetes/kubeconfig.ts';
 import { CONFIGS, EGRESSIPS, FRR_CONFIGURATIONS, SESSIONS } from '../../../core/kinds.ts';
+import { keepPolling } from '../../../dev/controlplane/wait.ts';
 import { bgpPart } from '../../e2e/suite/bgp.ts';
 import { cleanUp } from '../../e2e/suite/clean-up.ts';
 import { Cluster } from '../../e2e/suite/cluster.ts';
 import { egressPart } from '../../e2e/suite/egress.ts';
 import { inspect } from '../../e2e/suite/inspect.ts';
 import { readProfile } from '../../e2e/suite/profile.ts';
+import { CannotRun } from '../../e2e/suite/scenario.ts';
 import { steps } from '../../hooks.ts';
 import { makeUp, ON_AWS, type Up } from './site.ts';
 
@@ -139,6 +141,28 @@ describe('a scenario at EC2 fails without aws-sync', () => {
       ec2.destroy();
       await fails('the source/destination checks are off', /that of worker-\d on/);
     });
+  });
+});
+
+describe('a scenario at EC2 is not run', () => {
+  onCluster(ON_AWS, () => 'aws');
+
+  it('if a machine pool puts the router label back, and the next one passes', async () => {
+    await passes(READY);
+    await passes('EC2 has the peers');
+    const done = new AbortController();
+    const pool = keepPolling(200, done.signal, () => up.labelRouters('worker-1', 'worker-2'));
+    try {
+      await assert.rejects(within(60_000, 'peers and checks follow the routers'), (error) => {
+        assert.ok(error instanceof CannotRun, String(error));
+        assert.match(error.message, /machine pool .* label bgp_router back on worker-2/);
+        return true;
+      });
+      await passes('a deleted peer returns');
+    } finally {
+      done.abort();
+      await pool;
+    }
   });
 });
 
