@@ -6,7 +6,7 @@ import { parseJson, property, textOf } from '../../../core/json.ts';
 import { EGRESSIPS, NAMESPACES } from '../../../core/kinds.ts';
 import { assignedItems } from '../../../core/kube-object.ts';
 import { changeNode, undrain } from './changes.ts';
-import { deleteOwn } from './clean-up.ts';
+import { deleteEgressIPs } from './clean-up.ts';
 import { cloudPathOf, type Cluster } from './cluster.ts';
 import { echoFor, type Egress } from './profile.ts';
 import { needs, type Site } from './scenario.ts';
@@ -48,7 +48,7 @@ export class Addresses {
   async begin(pools: Readonly<Record<string, string>>): Promise<void> {
     const cluster = this.#cluster;
     this.#scenario++;
-    await deleteOwn(cluster, ['EgressIP']);
+    await deleteEgressIPs(cluster);
     if ((await cluster.get(`${NAMESPACES}/${NAMESPACE}`)) === undefined)
       await cluster.create({ kind: 'Namespace', metadata: { name: NAMESPACE } });
     for (const node of this.#egress.nodes) {

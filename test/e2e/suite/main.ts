@@ -64,14 +64,14 @@ async function confirm(site: Site, server: string, parts: readonly Part[]): Prom
   if (answer.trim() !== 'yes') throw new Refusal('the answer was not yes');
 }
 
-/** Runs the scenarios one after the other. */
+/** Runs the scenarios one after the other, and adds each outcome to `outcomes` at once. */
 async function runScenarios(
   site: Site,
   parts: readonly Part[],
   folder: string,
-): Promise<Outcome[]> {
+  outcomes: Outcome[],
+): Promise<void> {
   const { signal } = site.cluster;
-  const outcomes: Outcome[] = [];
   const mocha = new Mocha({ timeout: 0, reporter: Mocha.reporters.Base });
   for (const part of parts) {
     const suite = Mocha.Suite.create(mocha.suite, part.title);
@@ -94,7 +94,6 @@ async function runScenarios(
   // Mocha also catches what is thrown outside of a scenario.
   if (failures > outcomes.filter(({ state }) => state === 'FAILED').length)
     outcomes.push(failureOf('runs without an error of its own', 'an exception was not caught'));
-  return outcomes;
 }
 
 async function outcomeOf(
@@ -146,8 +145,18 @@ async function test(
     const failures = await cleanUp(patient, profile.egress?.power);
     return failures.map((detail) => failureOf(title, detail));
   };
+  const during: Outcome[] = [];
+  const report = (ofSuite: readonly Outcome[]): void => {
+    writeResult(folder, facts, [...during, ...ofSuite]);
+    for (const outcome of ofSuite) say(lineOf(outcome));
+    say(`\n${totalsOf([...during, ...ofSuite])}. The result is in ${folder}`);
+  };
+  // A second Ctrl-C ends the process wherever it waits.
+  const reportEarlyEnd = (): void =>
+    report([failureOf('runs to its end', 'it was interrupted, and the next run must clean up')]);
+  process.once('exit', reportEarlyEnd);
   const before = await clean('removes what an earlier run left');
-  const during = before.length > 0 ? [] : await runScenarios(site, parts, folder);
+  if (before.length === 0) await runScenarios(site, parts, folder, during);
   const after = before.length > 0 ? [] : await clean('removes what it made');
   const own = [...before, ...after];
   const hasFailed = during.some(({ state }) => state === 'FAILED');
@@ -156,9 +165,8 @@ async function test(
   if (cluster.signal.aborted) own.push(failureOf('runs to its end', 'it was interrupted'));
   else if (!hasRun)
     own.push(failureOf('runs a scenario', 'Expected at least one, but none could run'));
-  for (const outcome of own) say(lineOf(outcome));
-  writeResult(folder, facts, [...during, ...own]);
-  say(`\n${totalsOf([...during, ...own])}. The result is in ${folder}`);
+  process.off('exit', reportEarlyEnd);
+  report(own);
   if (cluster.signal.aborted) return exit.interrupted;
   return hasFailed || own.length > 0 ? exit.failed : exit.passed;
 }
