@@ -62,7 +62,7 @@ const waiting: readonly string[] = [
   'servers/cli/{slow-link,tail-follow}.test.ts',
   'servers/cluster/{api-rollout,power-cut}.test.ts',
   'servers/clouds/{clouds,moves}.test.ts',
-  'servers/suite/{aws,failures}.test.ts',
+  'servers/suite/{aws,failures,power}.test.ts',
 ];
 
 /** The tests at the top, and in the folders that mirror the source. They need no server. */

@@ -13,6 +13,7 @@ import { cleanUp } from './clean-up.ts';
 import { Cluster } from './cluster.ts';
 import { egressPart } from './egress.ts';
 import { factsOf, inspect, leftoversOf } from './inspect.ts';
+import { stoppedNodes } from './power.ts';
 import { readProfile, Refusal } from './profile.ts';
 import { lineOf, newFolder, type Outcome, totalsOf, writeResult } from './result.ts';
 import { CannotRun, type Part, type Site } from './scenario.ts';
@@ -125,6 +126,12 @@ const failureOf = (title: string, detail: string): Outcome => ({
   detail,
 });
 
+const leftOff = (node: string): Outcome =>
+  failureOf(
+    'leaves no node off',
+    `${node} is off, as far as the suite can tell. Start it yourself`,
+  );
+
 async function collectBundle({ context, cluster }: Site, folder: string): Promise<void> {
   const file = join(folder, 'support-bundle.tar.gz');
   const { code, err } = await supportBundle(file, context, cluster.signal).ended;
@@ -146,7 +153,8 @@ async function test(
     return failures.map((detail) => failureOf(title, detail));
   };
   const during: Outcome[] = [];
-  const report = (ofSuite: readonly Outcome[]): void => {
+  const report = (failures: readonly Outcome[]): void => {
+    const ofSuite = [...failures, ...[...stoppedNodes].map(leftOff)];
     writeResult(folder, facts, [...during, ...ofSuite]);
     for (const outcome of ofSuite) say(lineOf(outcome));
     say(`\n${totalsOf([...during, ...ofSuite])}. The result is in ${folder}`);

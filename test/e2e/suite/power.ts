@@ -12,6 +12,9 @@ const RETRY_MS: number = 10_000;
 
 type Power = NonNullable<Egress['power']>;
 
+/** The nodes that may be off. The result must name them even if the API server is gone. */
+export const stoppedNodes: Set<string> = new Set();
+
 /** Returns how the command has failed, or ''. A command may have a password, so none is quoted. */
 async function runCommand(
   cluster: Cluster,
@@ -31,6 +34,7 @@ const isNodeReady = async (cluster: Cluster, name: string): Promise<boolean> =>
 
 export async function stopNode(cluster: Cluster, power: Power, name: string): Promise<void> {
   await changeNode(cluster, name, { isStopped: true });
+  stoppedNodes.add(name);
   const failure = await runCommand(cluster, power, 'stop', name);
   if (failure !== '') throw new Error(`Expected ${name} to stop, but found ${failure}`);
 }
@@ -49,13 +53,15 @@ export async function ensureRunning(
   power: Power | undefined,
   name: string,
 ): Promise<void> {
+  stoppedNodes.add(name);
   let trustedFromMs = performance.now() + MAX_STALE_MS;
   let nextTryMs = 0;
   let failure = '';
   const look = async (): Promise<string> => {
     const isUp = await isNodeReady(cluster, name);
     if (isUp && performance.now() >= trustedFromMs) return '';
-    if (!isUp && power === undefined) throw new FinalError('The profile has no power.start');
+    if (!isUp && power === undefined)
+      throw new FinalError(`${name} is NotReady, and the profile has no power.start`);
     if (!isUp) trustedFromMs = 0;
     if (power !== undefined && performance.now() >= nextTryMs) {
       failure = await runCommand(cluster, power, 'start', name);
@@ -66,8 +72,7 @@ export async function ensureRunning(
   };
   // A short TIMEOUT must not make a stale condition count, nor fail a node that runs.
   const limitMs = Math.max(cluster.limitsMs.long, MAX_STALE_MS + RETRY_MS);
-  await cluster.until(`${name} running`, look, limitMs).catch((error: Error) => {
-    throw new Error(`${name} is off. Start it yourself. ${error.message}`);
-  });
+  await cluster.until(`${name} running`, look, limitMs);
+  stoppedNodes.delete(name);
   await changeNode(cluster, name, { isStopped: false });
 }

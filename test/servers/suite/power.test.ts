@@ -1,6 +1,6 @@
 /** A failed power command costs `make test-e2e` one scenario, and leaves no machine off unsaid. */
 import assert from 'node:assert/strict';
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EGRESSIPS, NODES } from '../../../core/kinds.ts';
 import { readiness } from '../../../dev/cluster/objects.ts';
@@ -73,11 +73,22 @@ describe('make test-e2e with a power command that fails', () => {
     const words = wordsWith({ stop: up.power().stop, start: 'exit 1' });
     const { said } = await suite.run([...words, 'TIMEOUT=15']);
     const [off] = await nodesOff();
-    assert.match(said, new RegExp(`${off} is off. Start it yourself.* 1 from power.start`));
+    assert.match(said, new RegExp(`1 from power.start[^]*${off} is off.* Start it yourself`));
     const { metadata } = await suite.api.get(`${NODES}/${off}`);
     assert.equal(metadata.labels['k8s.ovn.org/egress-assignable'], undefined);
     const later = await suite.run(wordsWith());
-    assert.match(later.said, new RegExp(`${off} is off.* The profile has no power.start`));
+    assert.match(later.said, new RegExp(`the profile has no power.start[^]*${off} is off`));
+  });
+
+  it('names that node too if a second Ctrl-C ends its attempts', async () => {
+    const [off] = await nodesOff();
+    const run = await suite.start(wordsWith({ stop: 'exit 1', start: 'echo refused; exit 1' }));
+    await run.untilSaid(/^refused$/m);
+    run.signal('SIGINT');
+    await run.untilSaid(/Another Ctrl-C/);
+    run.signal('SIGINT');
+    const summary = readFileSync(join((await run.ended).folder, 'summary.txt'), 'utf8');
+    assert.match(summary, new RegExp(`^FAILED .* leaves no node off\\n +${off} is off`, 'm'));
   });
 
   it('runs again after a start by hand, even with a short TIMEOUT and no commands', async () => {
