@@ -9,7 +9,8 @@ const subnets = { 'worker-1': 1, 'worker-2': 2, 'worker-3': 3, 'worker-4': 2 };
 const nodes = Object.keys(subnets);
 const TAINT = 'example.com/maintenance';
 
-for (const way of ['assist', 'pools', 'takeover'])
+// Pools does not work on a cloud.
+for (const way of ['assist', 'takeover'])
   describe(`make test-e2e across three zones of a cloud, in ${way}`, () => {
     let up: Up;
     let suite: Suite;
