@@ -1,5 +1,7 @@
 /** `make test-e2e` refuses what cannot work, and passes in several subnets of a cloud. */
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { DRAIN, EGRESS_IPCONFIG } from '../../../core/annotations.ts';
 import { NODES } from '../../../core/kinds.ts';
 import { makeUp, type Suite, type Up } from './site.ts';
@@ -71,7 +73,9 @@ for (const way of ['assist', 'takeover'])
         await patch('worker-2', change);
         try {
           const why = `worker-2 is ${state}$`;
-          await assertRefuses(['test-e2e', 'routers'], new RegExp(`NodeSelector: ${why}`, 'm'));
+          const onlyBgp = suite.profile({}, 'routers');
+          rmSync(join(onlyBgp, 'egressip.yaml'));
+          await assertRefuses(['test-e2e', onlyBgp], new RegExp(`NodeSelector: ${why}`, 'm'));
           await assertRefuses(wordsFor('10.0.2.200'), new RegExp(`nodes: ${why}`, 'm'));
         } finally {
           await patch('worker-2', undo);
