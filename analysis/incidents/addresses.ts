@@ -208,10 +208,10 @@ export class AddressHits {
     else tracked.underWay = departure;
   }
 
-  /** The built-in controller may see a change of a node before the watcher, up to `latestMs`. */
-  #triggerOf(move: Move, leftMs: number, latestMs: number, reason: string = ''): Trigger {
+  /** `otherMs` is tried next: the built-in controller may see a change before the watcher does. */
+  #triggerOf(move: Move, leftMs: number, otherMs: number, reason: string = ''): Trigger {
     const object = `egressip/${move.egressIP}`;
-    const known = this.#triggers.ofMove(move, leftMs) ?? this.#triggers.ofMove(move, latestMs);
+    const known = this.#triggers.ofMove(move, leftMs) ?? this.#triggers.ofMove(move, otherMs);
     return known ?? { cause: 'Other', object, atMs: leftMs, reason };
   }
 
@@ -233,7 +233,9 @@ export class AddressHits {
     const { node, sinceMs: atMs } = place;
     if (from && from !== node) {
       const move = { node: from, egressIP: tracked.egressIP, linked: [], isFollowed: true };
-      const trigger = this.#triggerOf(move, atMs, atMs + MAX_WRITE_DELAY_MS);
+      // After a pause, the publisher carries out the advice, whose cause may be much older.
+      const advisedMs = this.#isOnlyAdvice ? undefined : tracked.decided?.sinceMs;
+      const trigger = this.#triggerOf(move, atMs, advisedMs ?? atMs + MAX_WRITE_DELAY_MS);
       tracked.underWay = { trigger, from, leftMs: atMs, wasRefused: false, isRequested: true };
     }
     const { underWay } = tracked;

@@ -22,8 +22,11 @@ export function inCausalOrder(events: readonly StoredEvent[]): readonly StoredEv
       [last, lastMs] = [stored, atMs];
     }
   }
-  return all.sort((a, b) => a.atMs - b.atMs);
+  return all.sort((a, b) => a.atMs - b.atMs || rankOf(a) - rankOf(b));
 }
+
+/** The publisher reports its way before it writes, so that report precedes the new statuses. */
+const rankOf = ({ event }: StoredEvent): number => (event.kind === 'WayReported' ? 0 : 1);
 
 /** Returns the sequences of the facts among its causes. */
 export const factsBehind = ({ causes }: StoredEvent): readonly number[] =>

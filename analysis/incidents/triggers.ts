@@ -125,10 +125,11 @@ export class Triggers {
     );
   }
 
-  /** The failure that the node still has, if the log shows its beginning. */
+  /** The failure or deletion that the node still has, if the log shows its beginning. */
   lastingFailureOf(node: string): Trigger | undefined {
-    const failure = this.#periods.get(`node/${node}`)?.findLast(is('NodeFailed'));
-    return failure?.untilMs === Infinity && failure.isChange ? beginningOf(failure) : undefined;
+    const periods = this.#periods.get(`node/${node}`) ?? [];
+    const lasting = periods.filter(({ untilMs, isChange }) => untilMs === Infinity && isChange);
+    return beginningOf(lasting.find(is('NodeFailed', 'NodeDeleted')));
   }
 
   /**

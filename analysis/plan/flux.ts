@@ -38,32 +38,20 @@ const isAppliedByFlux = (live: unknown, writers: readonly Writer[]): boolean =>
 export const isOfFlux = (live: unknown, file: unknown, writers: readonly Writer[]): boolean =>
   isAppliedByFlux(live, writers) || hasSetting(file, KUSTOMIZATION) || hasSetting(file, POLICY);
 
-const isSetByOthers = (key: string, writers: readonly Writer[]): boolean =>
-  writers
-    .filter(({ manager }) => manager !== MANAGER)
-    .some((writer) => PLACES.some((place) => owns(writer, 'f:metadata', `f:${place}`, `f:${key}`)));
-
-/** The values with which a file tells Flux to leave an existing object as it is. */
-const SKIPS: Readonly<Record<string, readonly string[]>> = {
-  [POLICY]: ['ignore', 'ifnotpresent'],
-  [RECONCILE]: ['disabled'],
-};
-
-const skipKeysOf = (object: unknown): readonly string[] =>
-  Object.keys(SKIPS).filter((key) =>
-    settingsOf(object, key).some((value) => SKIPS[key]?.includes(value)),
-  );
+const isDisabled = (object: unknown): boolean => settingsOf(object, RECONCILE).includes('disabled');
 
 /** The same settings in the cluster only postpone the apply, until someone removes them. */
-export const isSkippedByFlux = (file: unknown): boolean => skipKeysOf(file).length > 0;
+export const isSkippedByFlux = (file: unknown): boolean =>
+  settingsOf(file, POLICY).some((value) => value === 'ignore' || value === 'ifnotpresent') ||
+  isDisabled(file);
 
 /**
  * Whether a file that Flux would skip is expected to reach only Flux. It is not in these cases:
  *
  * - The cluster shows no sign of Flux, or the object is not meant for it.
  * - The file is an export from `kubectl get`.
- * - Another client has given the object the same setting, so the file is a copy of the object, or
- *   that client applies it.
+ * - Both the file and the object disable Flux. Flux never applies that setting, so the file is a
+ *   copy for a repair by hand.
  */
 export function reachesOnlyFlux(
   live: unknown,
@@ -74,8 +62,7 @@ export function reachesOnlyFlux(
   if (!hasFlux && !isAppliedByFlux(live, writers)) return false;
   if (!isOfFlux(live, file, writers)) return false;
   if (property(file, 'metadata', 'uid') !== undefined) return false;
-  const shared = skipKeysOf(live).filter((key) => skipKeysOf(file).includes(key));
-  return !shared.some((key) => isSetByOthers(key, writers));
+  return !(isDisabled(file) && isDisabled(live));
 }
 
 /** Before it applies, Flux makes the fields of these writers its own, so it removes them too. */
@@ -94,5 +81,8 @@ export function takenByFlux(
 /** If only an earlier file had `Merge`, one sync removes that policy, and the next one the rest. */
 function staysMerged(live: unknown, file: unknown, writers: readonly Writer[]): boolean {
   if (hasSetting(file, POLICY)) return settingsOf(file, POLICY).includes('merge');
-  return isSetByOthers(POLICY, writers) && settingsOf(live, POLICY).includes('merge');
+  const ownsPolicy = (writer: Writer): boolean =>
+    PLACES.some((place) => owns(writer, 'f:metadata', `f:${place}`, `f:${POLICY}`));
+  const isSetByOthers = writers.some((writer) => writer.manager !== MANAGER && ownsPolicy(writer));
+  return isSetByOthers && settingsOf(live, POLICY).includes('merge');
 }

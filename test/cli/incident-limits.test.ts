@@ -63,3 +63,27 @@ describe('incidents with many events', () => {
     assert.deepEqual(others, []);
   });
 });
+
+describe('incidents in a large cluster whose addresses OVN-Kubernetes assigns', () => {
+  it('status has each move, and needs few reads', async () => {
+    const site = await new Site('bgp-only', 1).start();
+    const { world } = site;
+    try {
+      for (let index = 0; index < 400; index++)
+        world.egressIP(`many-${index}`, [`10.0.${2 + (index >> 7)}.${1 + (index % 128)}`]);
+      await world.advance(MINUTE);
+      site.addNode('worker-1');
+      await world.advance(120 * MINUTE);
+      site.setReady('worker-4', false);
+      await world.advance(2 * MINUTE);
+      const { log } = site;
+      let reads = 0;
+      const read: typeof log.read = (options, signal) => (reads++, log.read(options, signal));
+      const lines = await site.recent({}, { ...log, read });
+      assert.match(lines.join(), /worker-4 was reported NotReady: 401 addresses moved within/);
+      assert.ok(reads < 20, `${reads} reads`);
+    } finally {
+      await world.end();
+    }
+  });
+});

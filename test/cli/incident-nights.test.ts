@@ -14,6 +14,7 @@ import { moment } from '../../core/sentences.ts';
 import { wayOf } from '../../core/ways.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { select } from '../worlds/assist.ts';
+import { keepStatus } from '../worlds/ways.ts';
 import { names, Site, type WayName } from './incident-world.ts';
 import { logOf, screenAt } from './stage.ts';
 
@@ -196,6 +197,31 @@ describe('the morning report', () => {
       const sinceMs = world.nowMs - HOUR;
       for (const { incidents } of [await reportSince(sinceMs), await archivedSince(sinceMs)])
         assert.match(incidents[0]?.summary ?? '', /NotReady: 25 addresses have no node$/);
+    });
+
+    it('lists addresses whose status names a deleted node', async () => {
+      const world = await begin('bgp-only', 'worker-1');
+      await world.builtIn.stop();
+      world.delete(`${NODES}/worker-4`);
+      await world.advance(2 * HOUR);
+      assert.equal(site.on('worker-4'), names.length);
+      assert.match((await site.recent()).join(), /worker-4 was deleted: 25 addresses wait for a/);
+    });
+
+    it('names the cause of a move that a pause has postponed', async () => {
+      const world = await begin('pools', 'worker-1');
+      await world.builtIn.stop();
+      keepStatus(world, false);
+      await world.advance(2 * MINUTE);
+      site.setReady('worker-4', false);
+      await world.advance(20 * MINUTE);
+      assert.equal(site.on('worker-4'), names.length);
+      site.setReady('worker-4', true);
+      await world.advance(5 * MINUTE);
+      keepStatus(world, true);
+      await site.until(() => site.on('worker-1') === names.length);
+      const told = (await site.incidents()).map(({ summary }) => summary).join();
+      assert.match(told, /^worker-4 was reported NotReady: 25 addresses moved within 2\dm of/);
     });
 
     it('has the moves that a takeover then makes, and no other', async () => {

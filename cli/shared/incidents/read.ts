@@ -48,6 +48,10 @@ export const USUAL_PERIOD_MS: number = 86_400_000;
 const MAX_DECISIONS: number = 1_000;
 /** A move on a cloud or in assist writes the status twice, and its node has facts too. */
 const MAX_FACTS: number = 3 * MAX_DECISIONS;
+/** Where decisions are only advice, the statuses of up to so many EgressIPs are read one by one. */
+const MAX_SINGLE_READS: number = 20;
+/** One read of all statuses is given up after so many. */
+const MAX_STATUSES: number = 20_000;
 /** The cause of a decision is looked for this long before it. */
 const MAX_CAUSE_AGE_MS: number = 120_000;
 
@@ -172,12 +176,17 @@ class Evidence {
     return [...(await Promise.all(reads)).flat(), ...known];
   }
 
-  /** In a new log all EgressIPs are recent, and the whole stream is within the limit. */
-  #unsettledPasts(): Promise<readonly Read[]> {
-    const isShort = (this.#last.get('watcher')?.sequence ?? 0) <= MAX_FACTS;
-    if (!isShort) return this.#pastsOf('watcher', this.#unsettled);
-    const topics = this.#unsettled.map(({ event }) => topicOf(event));
-    return this.#reads.aboutAll('watcher', topics);
+  /** For many EgressIPs, one read of all statuses is faster than one read for each. */
+  async #unsettledPasts(): Promise<readonly Read[]> {
+    const isMany = this.#unsettled.length > MAX_SINGLE_READS;
+    const mayFit = this.#factsOf('EgressIPObserved').length <= MAX_FACTS;
+    if (isMany && mayFit) {
+      const all = await this.#reads.after('watcher', 0, 'egressip.*', MAX_STATUSES);
+      const names = new Set(this.#unsettled.map(({ event }) => topicOf(event).name));
+      if (all.length < MAX_STATUSES)
+        return all.filter(({ event }) => names.has(topicOf(event).name));
+    }
+    return this.#pastsOf('watcher', this.#unsettled);
   }
 
   #factsOf(kind: Event['kind']): readonly StoredEvent[] {

@@ -236,20 +236,25 @@ describe('a file that tells Flux to skip it', () => {
       const [key = '', value] = Object.entries(annotations).flat();
       const fromGit = { annotations, uid: undefined };
 
-      it(`is judged as an export, as a copy and without Flux: ${title}, ${value}`, async () => {
-        const byHand = writer('kubectl-annotate', 'Update', {
-          'f:metadata': { 'f:annotations': { [`f:${key}`]: {} } },
-        });
-        const repaired = {
-          annotations: { ...Object(live).metadata.annotations, ...annotations },
-          managedFields: [byFlux, byHand],
-        };
+      it(`is judged as an export, and without Flux: ${title}, ${value}`, async () => {
         for (const said of [
           await planned({ managedFields: [byFlux] }, { annotations }),
-          await planned(repaired, fromGit),
           await planned({ managedFields: [byKubectl] }, fromGit),
         ])
           assert.equal(said.code, code, said.text);
+      });
+
+      // A repair by hand disables Flux. With a policy, kubectl or a restore has made the object.
+      it(`is judged only in a repair if the object has it too: ${title}, ${value}`, async () => {
+        const byHand = writer('kubectl-annotate', 'Update', {
+          'f:metadata': { 'f:annotations': { [`f:${key}`]: {} } },
+        });
+        const inCluster = {
+          annotations: { ...Object(live).metadata.annotations, ...annotations },
+          managedFields: [byFlux, byHand],
+        };
+        const said = await planned(inCluster, fromGit);
+        assert.equal(said.code, value === 'disabled' ? code : 0, said.text);
       });
 
       it(`is named as not judged if only Flux gets it: ${title}, ${value}`, async () => {
