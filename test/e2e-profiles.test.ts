@@ -3,7 +3,9 @@ import assert from 'node:assert/strict';
 import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeFolder, temporaryFolder } from '../dev/controlplane/leftovers.ts';
+import { unfitnessOf } from './e2e/suite/fitness.ts';
 import { echoFor, readProfile } from './e2e/suite/profile.ts';
+import type { Site } from './e2e/suite/scenario.ts';
 import { lineOf } from './e2e/suite/result.ts';
 
 describe('a profile of make test-e2e', () => {
@@ -90,5 +92,14 @@ describe('the suite of make test-e2e', () => {
       [1, false],
     );
     assert.deepEqual(globSync('test/e2e/suite/*.{test,e2e}.ts'), []);
+  });
+});
+
+describe('a node that an earlier run has left off', () => {
+  it('is accepted although someone has cordoned it, so that the run starts it', () => {
+    const site = { sluice: { drainedByTaint: [] } } as unknown as Site;
+    const annotations = { 'e2e.sluice.dev/before': '{"isStopped":true}' };
+    const metadata = { name: 'worker-1', uid: '1', resourceVersion: '1', annotations };
+    assert.equal(unfitnessOf(site, { metadata, spec: { unschedulable: true } }), '');
   });
 });

@@ -100,7 +100,8 @@ const isPresent = (decided: ObjectDecided | undefined): boolean => decided?.desi
 const networkIn = (state: State): ObjectDecided | undefined =>
   decidedOn(state, 'Network', 'cluster');
 
-export const isNetworkChange = ({ object }: ObjectChange): boolean => object === 'network/cluster';
+export const isNetworkChange = ({ object, what }: ObjectChange): boolean =>
+  object === 'network/cluster' && what === 'changed';
 
 /** What a decision is compared with. An object that Sluice begins to manage may exist already. */
 function startOf(before: State, key: string, after: ObjectDecided): ObjectDecided | undefined {

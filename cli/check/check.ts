@@ -208,7 +208,7 @@ async function claimsFinding(cluster: OpenCluster, signal: AbortSignal): Promise
 
 /** A missing release is normal before installation, unless the caller names it or waits for it. */
 function missingFinding({ missing, withoutPods }: Missing, options: Options): Finding {
-  if (withoutPods !== undefined) return problem('release', missing, withoutPods.advice);
+  if (withoutPods !== undefined) return problem('release', missing, withoutPods.command);
   const isExpected = Boolean(options['release']) || durationOf('--wait', options['wait']) > 0;
   const state = isExpected ? 'problem' : 'unknown';
   return { check: 'release', state, detail: missing, advice: '' };

@@ -77,15 +77,16 @@ const MAX_REFUSAL_LENGTH: number = 500;
 /** A release is installed, but a quota or a policy refuses its pods, or it is scaled to zero. */
 export class WithoutPods extends Failure {
   readonly namespace: string;
-  readonly advice: string;
+  /** Shows the trouble. */
+  readonly command: string;
 
   constructor(namespace: string, name: string, deployments: readonly unknown[]) {
     const why = whyNoPods(deployments);
     const problem = `release ${name} in namespace ${namespace} has no pods${why}`;
-    const advice = `See: kubectl -n ${namespace} describe deployments`;
-    super(exit.unavailable, problem, advice);
+    const command = `kubectl -n ${namespace} describe deployments`;
+    super(exit.unavailable, problem, `See: ${command}`);
     this.namespace = namespace;
-    this.advice = advice;
+    this.command = command;
   }
 }
 

@@ -136,6 +136,12 @@ spec:
       assert.doesNotMatch(text, /network\/cluster|maintenance window/);
     });
 
+    it('asks for no maintenance window when the config is deleted', async () => {
+      const { text } = await run(await BgpBench.ready('a'), { delete: ['cudnbgpconfig/cluster'] });
+      assert.match(text, /^cudnbgpconfig\/cluster /m);
+      assert.doesNotMatch(text, /networking pods/);
+    });
+
     it('says neither without a network operator, nor for a later edit', async () => {
       const upstream = BgpBench.withNodes('a', ['networks']);
       for (const bench of [upstream, await field()])

@@ -17,8 +17,8 @@ export function unfitnessOf({ sluice }: Site, node: KubeObject): string {
   const isStopped = recordOf(node)?.isStopped === true;
   if (!isReady(node) && !isStopped) return `${name} is not Ready`;
   const drain = drainReasonOf(annotations, node.spec, ['cordon']);
-  if (drain === 'cordon') return `${name} is cordoned`;
-  if (drain !== '') return `${name} is drained`;
+  if (drain === 'cordon' && !isStopped) return `${name} is cordoned`;
+  if (drain !== 'cordon' && drain !== '') return `${name} is drained`;
   if (sluice.drainedByTaint.includes(name) && !isStopped) return `${name} is drained by a taint`;
   return REMOVED_LABEL in annotations ? `${name} is drained or fails its probes` : '';
 }
