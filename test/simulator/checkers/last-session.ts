@@ -162,7 +162,7 @@ export function heldSessions(state: Simulation): readonly Session[] {
   return (state.external?.frr.established ?? []).filter(({ node }) => held.includes(node));
 }
 
-function formerRouters({ server }: Simulation): readonly KubeObject[] {
+export function formerRouters({ server }: Simulation): readonly KubeObject[] {
   const objects = server.list(FRR_CONFIGURATIONS) as unknown as readonly FrrConfiguration[];
   const isSelected = (node: KubeObject): boolean =>
     objects.some((object) => selects(object, metaOf(node).labels ?? {}));

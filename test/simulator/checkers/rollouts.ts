@@ -20,6 +20,7 @@ import {
 import { zoneOf } from '../routing/objects.ts';
 import { configOf, metaOf, statusOf } from '../routing/truth.ts';
 import type { Simulation } from '../simulation.ts';
+import { formerRouters } from './last-session.ts';
 
 /** A state of a living router that must end within a limit, once nothing else happens. */
 interface Transient {
@@ -246,10 +247,18 @@ function judge(state: Simulation): readonly string[] {
   // A cut during a turn looks like a mistake, and a router that has stepped in waits for a consent.
   const stepsInAfterCut = (node: string): boolean =>
     everCut.has(node) && hasSession(state, node) && hasSteppedIn(state, node);
+  // The only router is not alone while a former one is configured, which may never get a session.
+  const former = formerRouters(state).map(({ metadata }) => metadata.name);
+  const isLastPath =
+    routers.length === 1 &&
+    behind.every((node) => hasSession(state, node)) &&
+    former.length > 0 &&
+    !establishedIn(state).some(({ node }) => former.includes(node));
   const excuses = {
     'a mistake stopped a rollout': isMistyped,
     'a cut stopped a rollout': behind.some(stepsInAfterCut),
     'a full endpoint blocked a rollout': isCrowded,
+    'a former router without a session held a rollout': isLastPath,
     'a drain held a rollout': behind.every(isLastInService) || behind.every(waitsForMove),
   };
   const [excuse] = Object.entries(excuses).find(([, applies]) => applies) ?? [];
