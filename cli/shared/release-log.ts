@@ -78,7 +78,7 @@ async function settingsOf(
       throw new Failure(
         exit.unavailable,
         `the port of NATS is not forwarded: ${error.answer.message}`,
-        `To tell which, run: kubectl -n ${namespace} port-forward ${nameOf(pod)} ${NATS_PORT}`,
+        `To see the reason, run: kubectl -n ${namespace} port-forward ${nameOf(pod)} ${NATS_PORT}`,
       );
     if (error.answer.status !== 0) throw refusal(error.answer, namespace);
     const see = `See: kubectl -n ${namespace} get pods -o wide`;
