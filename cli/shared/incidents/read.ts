@@ -8,7 +8,6 @@ import {
   HitNamespaces,
   type Incident,
   incidentsOf,
-  isOnlyAdvice,
   showsLoss,
   StatusDepartures,
   tellsNamespaces,
@@ -22,6 +21,7 @@ import { takesNodeDown } from '../../../core/node-conditions.ts';
 import type { Readable } from '../read.ts';
 import { lastingDecisions } from './lasting.ts';
 import { LimitedReads, MAX_SUBJECTS } from './reads.ts';
+import { waysSince } from './ways.ts';
 
 export interface IncidentAsk {
   readonly sinceMs: number;
@@ -140,8 +140,11 @@ class Evidence {
 
   /** `known` are decisions that were read elsewhere. */
   async read(known: readonly Read[]): Promise<readonly StoredEvent[]> {
-    const ways = await this.#ways();
-    const { hasAdvice, hasOthers } = decisionsSince(ways, this.#ask.sinceMs);
+    const { reports, hasAdvice, hasOthers } = await waysSince(
+      this.#reads,
+      this.#snapshot,
+      this.#ask.sinceMs,
+    );
     const [decisions, statuses, sessions, syncs] = await Promise.all([
       hasOthers ? this.#decisions(known) : [],
       hasAdvice ? this.#unsettledPasts() : [],
@@ -159,16 +162,7 @@ class Evidence {
       this.#nodes(moves.nodes.union(hosts).union(routersOf(sessions)), moves, routersOf(down)),
       this.#withPasts(configs, sinceMs),
     ]);
-    return [moves.events, lastStatuses, sessions, syncs, ...others, ways].flat();
-  }
-
-  /** The reports of the way, the oldest first. Only a recent one needs those before it. */
-  async #ways(): Promise<readonly StoredEvent[]> {
-    const last = this.#snapshot.latest('publisher', 'platform', 'cluster');
-    if (last === undefined) return [];
-    if (last.atMs < this.#ask.sinceMs) return [last];
-    const past = await this.#reads.about('publisher', [topicOf(last.event)]);
-    return [...past.filter(({ sequence }) => sequence < last.sequence), last];
+    return [moves.events, lastStatuses, sessions, syncs, ...others, reports].flat();
   }
 
   async #decisions(known: readonly Read[]): Promise<readonly Read[]> {
@@ -323,19 +317,6 @@ class Evidence {
     this.#reads.leaveOutBefore(sorted[MAX_SUBJECTS]?.atMs ?? 0);
     return this.#reads.about(stream, topics.slice(0, MAX_SUBJECTS));
   }
-}
-
-/** Whether the period has decisions that were only advice, and others. `ways` are in order. */
-function decisionsSince(
-  ways: readonly StoredEvent[],
-  sinceMs: number,
-): { readonly hasAdvice: boolean; readonly hasOthers: boolean } {
-  const inForce = ways.filter((_, index) => (ways[index + 1]?.atMs ?? Infinity) >= sinceMs);
-  const advice = inForce.map(({ event }) => event.kind === 'WayReported' && isOnlyAdvice(event));
-  return {
-    hasAdvice: advice.includes(true),
-    hasOthers: advice.length === 0 || advice.includes(false),
-  };
 }
 
 const endsVacancy = ({ event }: StoredEvent): boolean =>
