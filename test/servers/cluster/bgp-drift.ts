@@ -15,7 +15,11 @@ export async function drift(system: BgpSystem, rounds: number): Promise<readonly
       { spec: { frrConfigurationSelector: { matchLabels: { extra: 'yes' } } } },
     ],
     ['routeadvertisements', 'cudn-bgp-route-advertisements', 'delete'],
-    ['networks', 'cluster', { spec: { defaultNetwork: { ovnKubernetesConfig: null } } }],
+    [
+      'networks',
+      'cluster',
+      { spec: { defaultNetwork: { ovnKubernetesConfig: { routeAdvertisements: null } } } },
+    ],
   ] as const;
   const took: number[] = [];
   for (let round = 0; round < rounds; round++)
