@@ -118,8 +118,6 @@ class Evidence {
   readonly #facts: readonly StoredEvent[];
   /** The last decisions on the addresses that were lost before the period, and are not back. */
   readonly #lasting: readonly StoredEvent[];
-  /** The last facts on the EgressIPs that have changed in the period, or lack a node. */
-  readonly #unsettled: readonly StoredEvent[];
   /** Earlier statuses were left out; 0 = none. */
   statusesSinceMs = 0;
 
@@ -130,12 +128,11 @@ class Evidence {
     this.#asked = (ask.names ?? []).map((name) => ({ kind: 'egressip', name }));
     this.#last = lastEventsOf(snapshot);
     this.#facts = [...snapshot].filter((one) => one.stream === 'watcher' && bearsOnIncidents(one));
-    const isAsked = ({ event }: StoredEvent): boolean =>
-      this.#asked.length === 0 || ask.names?.includes(topicOf(event).name) === true;
-    this.#lasting = lastingDecisions(snapshot, ask.sinceMs).filter(isAsked);
-    this.#unsettled = [...this.#factsOf('EgressIPObserved'), ...this.#factsOf('EgressIPDeleted')]
-      .filter(({ event, atMs }) => atMs >= ask.sinceMs || showsLoss(event))
-      .filter(isAsked);
+    this.#lasting = lastingDecisions(snapshot, ask.sinceMs).filter((one) => this.#isAsked(one));
+  }
+
+  #isAsked({ event }: StoredEvent): boolean {
+    return this.#asked.length === 0 || this.#ask.names?.includes(topicOf(event).name) === true;
   }
 
   /** `known` are decisions that were read elsewhere. */
@@ -145,13 +142,14 @@ class Evidence {
       this.#snapshot,
       this.#ask.sinceMs,
     );
+    const unsettled = hasAdvice ? this.#unsettled() : [];
     const [decisions, statuses, sessions, syncs] = await Promise.all([
       hasOthers ? this.#decisions(known) : [],
-      hasAdvice ? this.#unsettledPasts() : [],
+      this.#statusesOf(unsettled),
       this.#sessions(),
       this.#withPasts(this.#factsOf('Synced').filter(endsVacancy), this.#ask.sinceMs),
     ]);
-    const moves = this.#movesIn(decisions, statuses);
+    const moves = this.#movesIn(decisions, statuses, unsettled);
     const { hosts, lastStatuses } = this.#lastStatuses(moves);
     const configs = sessions.length > 0 ? this.#factsOf('BgpConfigObserved') : [];
     // The cause of a session that is still down may be as old as its loss.
@@ -170,17 +168,23 @@ class Evidence {
     return [...(await Promise.all(reads)).flat(), ...known];
   }
 
+  /** The last facts on the EgressIPs that have changed in the period, or lack a node. */
+  #unsettled(): readonly StoredEvent[] {
+    return [...this.#factsOf('EgressIPObserved'), ...this.#factsOf('EgressIPDeleted')]
+      .filter((one) => this.#isAsked(one))
+      .filter(({ event, atMs }) => atMs >= this.#ask.sinceMs || showsLoss(event));
+  }
+
   /** For many EgressIPs, one read of all statuses is faster than one read for each. */
-  async #unsettledPasts(): Promise<readonly Read[]> {
-    const isMany = this.#unsettled.length > MAX_SINGLE_READS;
-    const mayFit = this.#factsOf('EgressIPObserved').length <= MAX_FACTS;
-    if (isMany && mayFit) {
+  async #statusesOf(unsettled: readonly StoredEvent[]): Promise<readonly Read[]> {
+    const isMany = unsettled.length > MAX_SINGLE_READS;
+    if (isMany && this.#factsOf('EgressIPObserved').length <= MAX_FACTS) {
       const all = await this.#reads.after('watcher', 0, 'egressip.*', MAX_STATUSES);
-      const names = new Set(this.#unsettled.map(({ event }) => topicOf(event).name));
+      const names = new Set(unsettled.map(({ event }) => topicOf(event).name));
       if (all.length < MAX_STATUSES)
         return all.filter(({ event }) => names.has(topicOf(event).name));
     }
-    return this.#pastsOf('watcher', this.#unsettled);
+    return this.#pastsOf('watcher', unsettled);
   }
 
   #factsOf(kind: Event['kind']): readonly StoredEvent[] {
@@ -198,7 +202,11 @@ class Evidence {
     return reads;
   }
 
-  #movesIn(decisions: readonly Read[], statuses: readonly Read[]): Moves {
+  #movesIn(
+    decisions: readonly Read[],
+    statuses: readonly Read[],
+    unsettled: readonly StoredEvent[],
+  ): Moves {
     const moves: Moves = {
       events: [],
       nodes: new Set(),
@@ -208,7 +216,7 @@ class Evidence {
     };
     this.#addMoves(moves, decisions, new Departures(), this.#lasting);
     moves.firstDecidedMs = moves.firstMs;
-    this.#addMoves(moves, statuses, new StatusDepartures(), this.#unsettled);
+    this.#addMoves(moves, statuses, new StatusDepartures(), unsettled);
     return moves;
   }
 
