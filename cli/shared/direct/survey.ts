@@ -57,20 +57,19 @@ const { CloudPrivateIPConfig, FRRConfiguration, Infrastructure } = kinds;
 /** Throws Failure 69 if the objects do not suffice for any answer. */
 export async function surveyOf(objects: Objects, frrIn: string | undefined): Promise<Survey> {
   const reader = new Reader(objects);
-  const [nodes, egressIPs, infrastructures, claims, ranges, , ...routed] = await Promise.all(
-    [
-      NODES,
-      EGRESSIPS,
-      Infrastructure.collection,
-      CLAIMS,
-      RANGES,
-      NAMESPACES,
-      ADVERTISEMENTS,
-      ...resourceKinds.map((one) => one.collection),
-    ].map(reader.read),
-  );
+  const collections = [
+    NODES,
+    EGRESSIPS,
+    Infrastructure.collection,
+    CLAIMS,
+    RANGES,
+    NAMESPACES,
+    ADVERTISEMENTS,
+    ...resourceKinds.map((one) => one.collection),
+  ];
+  const [configurations, nodes, egressIPs, infrastructures, claims, ranges, , ...routed] =
+    await Promise.all([frrConfigurationsIn(objects), ...collections.map(reader.read)]);
   const advertises = routed.some((one) => one !== undefined && one.length > 0);
-  const configurations = await frrConfigurationsIn(objects);
   // A plan compares its files with these, also where no network is advertised.
   if (configurations !== undefined) reader.raw.set(FRRConfiguration.plural, configurations);
   const onlyPeers = !advertises && egressIPs === undefined && Boolean(configurations?.length);
