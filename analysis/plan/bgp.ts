@@ -79,7 +79,7 @@ export function bgpPlanBetween(before: State, after: SettledBgp): BgpPlan {
   const keys = new Set([...before.objectsDecided.keys(), ...after.objectsDecided.keys()]);
   const objects = [...keys].toSorted().flatMap((key) => {
     const decided = after.objectsDecided.get(key);
-    return decided === undefined ? [] : objectChange(startOf(before, key, decided), decided);
+    return decided === undefined ? [] : objectChange(startOf(before, decided), decided);
   });
   const takesNetwork = !isPresent(networkIn(before)) && isPresent(networkIn(after));
   return {
@@ -104,8 +104,8 @@ export const isNetworkChange = ({ object, what }: ObjectChange): boolean =>
   object === 'network/cluster' && what === 'changed';
 
 /** What a decision is compared with. An object that Sluice begins to manage may exist already. */
-function startOf(before: State, key: string, after: ObjectDecided): ObjectDecided | undefined {
-  const earlier = before.objectsDecided.get(key);
+function startOf(before: State, after: ObjectDecided): ObjectDecided | undefined {
+  const earlier = decidedOn(before, after.object, after.name);
   const existing = before.object(after.object, after.name);
   if (isPresent(earlier) || !isPresent(after) || existing?.uid !== after.uid) return earlier;
   return { ...after, labels: existing.labels, spec: existing.spec };
