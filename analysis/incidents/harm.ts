@@ -17,8 +17,8 @@ export const isSessionDown = ({ bgpStatus }: Session): boolean =>
   bgpStatus !== '' && bgpStatus !== 'Established';
 
 /**
- * Whether the assigner chooses nodes that nobody writes: in shadow mode, with `bgp-only`, and in a
- * pause. The decisions then say nothing about traffic. In assist, they follow the statuses.
+ * Whether the publisher leaves the assigner's choices unwritten: in shadow mode, with `bgp-only`,
+ * and in a pause. Decisions then say nothing about traffic. In assist, they follow the statuses.
  */
 export function isOnlyAdvice({ way, mode, held }: WayReported): boolean {
   const { chooses, writes } = wayOf(way, mode);
