@@ -30,6 +30,7 @@ const releases = [
   { commit: '8f238fc', version: '0.9.0', hasRecords: true },
   { commit: 'ff87891', version: '0.10.0', hasRecords: true },
   { commit: '9b9efd9', version: '0.11.0', hasRecords: true },
+  { commit: '7e31c54', version: '0.12.0', hasRecords: true },
 ] as const;
 
 const claimIn = (tenant: string, more = {}): ApiObject =>

@@ -49,6 +49,7 @@ export const releasedLinks: readonly string[] = [
   'docs/reference/limits.md',
   'docs/reference/pools-webhook.md',
   'docs/reference/pools-webhook.md#switching-it-on',
+  'docs/reference/probes.md',
   'docs/reference/rehearsal.md',
   'docs/ui.md',
 ];

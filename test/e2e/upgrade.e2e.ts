@@ -22,6 +22,7 @@ const upgrades = [
   ['8f238fc', '--reset-then-reuse-values'],
   ['ff87891', '--reset-then-reuse-values'],
   ['9b9efd9', '--reset-then-reuse-values'],
+  ['7e31c54', '--reset-then-reuse-values'],
 ] as const;
 
 const eventsOf = async (cluster: Cluster): Promise<string[]> =>
