@@ -96,7 +96,15 @@ function isUnreported(state: Simulation, history: History, reportedMs: number): 
   if (reportedMs > openedMs) return false;
   if (state.scheduler.nowMs - openedMs >= MAX_REPORT_DELAY_MS) return false;
   const sinceMs = state.scheduler.nowMs - MAX_REPORT_DELAY_MS;
+  if (isNewAndUnused(state, history, sinceMs)) return true;
   return !changedSince(state, FRR_CONFIGURATIONS, sinceMs, ({ atMs }) => atMs <= openedMs);
+}
+
+/** The config is too young for a report, and no session has ever carried a prefix. */
+function isNewAndUnused(state: Simulation, history: History, sinceMs: number): boolean {
+  const isNew = Date.parse(metaOf(configOf(state)).creationTimestamp) > sinceMs;
+  const sessions = history.flatMap((entry) => entry.sessions);
+  return isNew && sessions.every(({ prefixes }) => prefixes.length === 0);
 }
 
 function isDisturbed(state: Simulation, history: History, sinceMs: number): boolean {
