@@ -7,9 +7,8 @@
 import type { InstallationPod } from '../../../core/events/fact.ts';
 import { count, list } from '../../../core/sentences.ts';
 import type { Settings } from '../actions.ts';
-import { isWitness } from './evidence.ts';
 import type { ProbedNode } from './node.ts';
-import type { Path } from './path.ts';
+import { isWitness, type Path } from './path.ts';
 
 /** Two nodes may well fail together. */
 const MIN_NODES = 3;
@@ -109,8 +108,6 @@ export class Isolation {
   because = '';
   /** A probe from before this time may have failed because of the isolation. */
   endedMs: number = -Infinity;
-  /** Most nodes fail, so the answers of other nodes may all come from the watcher's own rack. */
-  needsApiServer = false;
 
   /** Returns whether the prober has just stopped being isolated. */
   update(findings: Findings, settings: Settings): boolean {
@@ -122,7 +119,6 @@ export class Isolation {
     const hasLostMost = isIsolatedBy(census, share, pods, this.isolated ? 1 : MIN_NODES);
     const hosts = beyondPodNetwork(nodes, settings);
     const isIsolated = hasLostMost || this.#lacksPodNetwork(hosts);
-    this.needsApiServer = share === undefined && exceeds(failing, probed, USUAL_SHARE, MIN_NODES);
     if (isIsolated === this.isolated) return false;
     // Answers that are only late may be the fault of a busy watcher.
     if (isIsolated && nodes.every((node) => !node.isFailing)) return false;
