@@ -174,6 +174,34 @@ describe('the command line in assist', () => {
     assert.match((await whyNow('web')).text, /is on b .*, before on a: a /);
   });
 
+  it('names the setting for a node that OVN-Kubernetes may ignore', async () => {
+    world.joining('hybrid');
+    world.drain('a');
+    await world.advance(900_000);
+    for (const { text } of [await lose('node/a'), await whyNow('node/a')])
+      assert.match(text, /node hybrid .* name it in SLUICE_NO_HOSTSUBNET_NODES/);
+  });
+
+  it('answers and drains beside a Windows worker as without it', async () => {
+    const answers = async () => [await lose('node/a'), await whyNow('web'), await whyNow('node/a')];
+    const before = await answers();
+    const labels = { 'kubernetes.io/os': 'windows' };
+    const annotations = { 'k8s.ovn.org/hybrid-overlay-node-subnet': '10.132.0.0/23' };
+    const conditions = [{ type: 'Ready', status: 'True' }];
+    world.cluster.set(NODES, 'win', { metadata: { labels, annotations }, status: { conditions } });
+    await world.advance(100);
+    // `why` has a row for each node.
+    const after = (await answers()).map((one) => ({
+      ...one,
+      text: one.text.replace(/^win .*\n/m, ''),
+    }));
+    assert.deepEqual(after, before);
+    assert.match((await statusNow()).text, /HEADROOM +N\+1 ok/);
+    world.drain('a');
+    await world.advance(500);
+    assert.equal(world.nodesOf('web'), 'b');
+  });
+
   it('says in a plain sentence that the old node was drained', async () => {
     world.drain('a');
     await world.advance(500);

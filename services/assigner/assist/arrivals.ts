@@ -6,7 +6,8 @@ import type { State } from '../state/state.ts';
 import type { Deadlines } from './deadlines.ts';
 import { hasLabel } from './label-state.ts';
 import { describeIncomplete } from './obstacles.ts';
-import type { Displaced, OtherNodes } from './other-nodes.ts';
+import type { OtherNodes } from './other-nodes.ts';
+import type { Displaced } from './room.ts';
 import { readingsOf, usesLabelOf } from './selectors.ts';
 
 /** Without a cloud, one patch moves an address, so it is late as soon as it has no node. */

@@ -15,7 +15,10 @@ export function describeInvalid({ name, invalid: [text] }: EgressIPState): strin
 
 export function describeIncomplete({ incomplete: { first } }: State): string {
   if (first === '') return '';
-  return `${BUILT_IN} assigns no address while node ${first} has no valid ${HOST_CIDRS}`;
+  return (
+    `${BUILT_IN} assigns no address while node ${first} has no valid ${HOST_CIDRS}; if that ` +
+    `lasts, delete the node, or name it in SLUICE_NO_HOSTSUBNET_NODES if ${BUILT_IN} ignores it`
+  );
 }
 
 /** Whether a node that has not finished joining keeps every address from getting a new node. */
@@ -25,6 +28,5 @@ export const isBuiltInBlocked = ({ roles, incomplete }: State): boolean =>
 /** Why no address of the EgressIP gets a new node, or ''. */
 export function obstacleTo(state: State, egressIP: EgressIPState): string {
   if (state.roles.chooses !== 'built-in') return '';
-  const joining = describeIncomplete(state);
-  return describeInvalid(egressIP) || (joining && `${joining}; let it join, or delete it`);
+  return describeInvalid(egressIP) || describeIncomplete(state);
 }

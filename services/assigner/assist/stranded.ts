@@ -5,7 +5,8 @@ import type { State } from '../state/state.ts';
 import type { Deadlines } from './deadlines.ts';
 import { cloudDeadlineMs } from './arrivals.ts';
 import { hasLabel, hasRecord } from './label-state.ts';
-import { type Displaced, type OtherNodes, suits } from './other-nodes.ts';
+import type { OtherNodes } from './other-nodes.ts';
+import { type Displaced, hasSibling, suits } from './room.ts';
 import { readingsOf } from './selectors.ts';
 
 /** A move leaves an address without a status and a request to the cloud only for milliseconds. */
@@ -47,15 +48,9 @@ export class Stranded {
   }
 
   get #all(): readonly Displaced[] {
-    this.#addresses ??= this.#others.displaced.filter((one) => !this.#hasWorkingSibling(one));
+    const mayWork = (node: string): boolean => !hasFailed(this.#state.node(node).condition);
+    this.#addresses ??= this.#others.displaced.filter((one) => !hasSibling(one, mayWork));
     return this.#addresses;
-  }
-
-  #hasWorkingSibling({ egressIP, address }: Displaced): boolean {
-    return egressIP.assignments.entries().some(([text, { node }]) => {
-      const isOfFamily = egressIP.requested.get(text)?.family === address.family;
-      return isOfFamily && !hasFailed(this.#state.node(node).condition);
-    });
   }
 
   /** An address that never had a node may lack one because of its selector. */
