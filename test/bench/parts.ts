@@ -19,6 +19,7 @@ import { benchAttack, benchDrift, benchNats, benchStandby } from './reactions.ts
 import { benchRouters } from './routers.ts';
 import { benchRouting } from './routing.ts';
 import { computing, type Part } from './row.ts';
+import { benchSites } from './sites.ts';
 import { benchSizing } from './sizing.ts';
 import { benchLongLog, benchStatus } from './status.ts';
 import { benchUi } from './ui.ts';
@@ -60,6 +61,7 @@ export const parts: Readonly<Record<string, Part>> = {
   routers: computing(benchRouters),
   'beside-assist': () => benchBeside('assist'),
   'beside-pools': () => benchBeside('pools'),
+  sites: benchSites,
   'webhook-replica': benchWebhook,
   'webhook-failover': benchBesideWebhook,
   ...clusterParts,

@@ -64,7 +64,7 @@ async function one(seed: number): Promise<boolean> {
   const plan = planOf(seed, keep);
   console.log(JSON.stringify(plan.shape));
   for (const { rate, share } of plan.shares) console.log(`${rate}: ${(share * 100).toFixed(1)} %`);
-  const print = VERBOSE === '0' ? undefined : (line: string) => console.log(line.slice(0, 400));
+  const print = VERBOSE === '0' ? undefined : (line: string) => console.log(line.slice(0, 900));
   const { failure, hash, virtualMs } = await simulate(plan, print);
   console.log(`trace ${hash}, ${Math.round(virtualMs / 1_000)} simulated seconds`);
   if (failure !== undefined) console.log(`FAILED ${failure.checker}: ${failure.sentence}`);

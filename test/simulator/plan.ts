@@ -16,7 +16,10 @@ import {
 import { type RolloutStep, rolloutsOf } from './rollouts/steps.ts';
 import { conflictingWritesOf, type Sequence, sequenceOf } from './routing/sequences.ts';
 import { type RoutingStep, routingWorkload } from './routing/workload.ts';
-import { type Layout, type TwinFault, twinsOf } from './twins/scenario.ts';
+import { sitesOf } from './sites/histories.ts';
+import type { Fault, TwinFault } from './twins/faults.ts';
+import type { Layout } from './twins/layout.ts';
+import { twinsOf } from './twins/scenario.ts';
 import type { Waits } from './routing/damping.ts';
 import { type WorkloadStep, workloadSteps } from './workload.ts';
 
@@ -57,6 +60,8 @@ export interface Step {
   readonly afterMs: number;
   readonly kind: TimedFault | WorkloadStep | RoutingStep | RolloutStep | TwinFault;
   readonly seed: number;
+  /** A history of sites has drawn the details already, because its faults depend on each other. */
+  readonly fault?: Fault;
 }
 
 export interface Plan {
@@ -107,6 +112,9 @@ export const FIRST_TWIN_SEED = 6_000_000;
 /** From this seed on the twins have a slow cloud. */
 export const FIRST_CLOUD_TWIN_SEED = 6_500_000;
 
+/** From this seed on the twins have sites, and their faults hit links, switches and uplinks. */
+export const FIRST_SITES_SEED: number = 7_500_000;
+
 /** On bare metal, with the platform's CRD, which has no status subresource. */
 const besideOf = (seed: number): Partial<Shape> =>
   (hasReturns(seed) ? seed % 2 === 0 : seed < FIRST_BESIDE_SEED || seed >= FIRST_CLOUD_SEED)
@@ -116,6 +124,7 @@ const besideOf = (seed: number): Partial<Shape> =>
 /** `keep` = which of the shares and steps remain, counted through; all without it. */
 export function planOf(seed: number, keep?: ReadonlySet<number>): Plan {
   const random = draw(seed, 'plan');
+  if (seed >= FIRST_SITES_SEED) return only(keep, sitesOf(seed));
   if (seed >= FIRST_TWIN_SEED)
     return only(keep, twinsOf(seed, random, seed >= FIRST_CLOUD_TWIN_SEED));
   const shape = { ...shapeOf(random), routing: 'none' as Shape['routing'], ...besideOf(seed) };

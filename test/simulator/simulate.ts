@@ -3,10 +3,12 @@ import type { Checker } from './checker.ts';
 import { checkersOf } from './checkers/all.ts';
 import { recordsLostEvent } from './checkers/log.ts';
 import { playGlobals } from './globals.ts';
-import type { Plan } from './plan.ts';
+import { FIRST_SITES_SEED, type Plan } from './plan.ts';
 import { servicesOf } from './services.ts';
 import { BEGINNING_MS, type Failure, Simulation, type Wrote } from './simulation.ts';
+import { judgeSites } from './sites/judge.ts';
 import { HOLD_MS } from './tenants.ts';
+import { judgeTwins } from './twins/judge.ts';
 import { faultsOf } from './twins/scenario.ts';
 import { playTwins } from './twins/twins.ts';
 
@@ -34,8 +36,11 @@ export async function simulate(
   print: (line: string) => void = () => undefined,
   checkers: readonly Checker[] = checkersOf(plan.shape),
 ): Promise<Outcome> {
-  const { twins } = plan.shape;
-  if (twins !== undefined) return playTwins(plan, twins, faultsOf(plan.steps, twins), print);
+  const layout = plan.shape.twins;
+  if (layout !== undefined) {
+    const judge = plan.seed >= FIRST_SITES_SEED ? judgeSites : judgeTwins;
+    return playTwins({ plan, layout, faults: faultsOf(plan.steps, layout) }, judge, print);
+  }
   playGlobals();
   const state = new Simulation(plan, checkers, print);
   state.begin();

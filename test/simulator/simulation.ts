@@ -38,7 +38,7 @@ import { actRouting, isRoutingDeed, settleRouting } from './routing/workload.ts'
 import { Scheduler } from './scheduler.ts';
 import { RECORD } from './services.ts';
 import { Tenants } from './tenants.ts';
-import { isTwinFault } from './twins/scenario.ts';
+import { isTwinFault } from './twins/faults.ts';
 import { beginReturns } from './ways.ts';
 import { act, isDeed, settle } from './workload.ts';
 

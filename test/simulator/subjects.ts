@@ -23,6 +23,7 @@ export const subjects: readonly Subject[] = Object.entries({
   rollouts: plan.FIRST_ROLLOUT_SEED,
   twins: plan.FIRST_TWIN_SEED,
   'cloud-twins': plan.FIRST_CLOUD_TWIN_SEED,
+  sites: plan.FIRST_SITES_SEED,
 }).map(([name, first], index, all) => ({
   name,
   first,

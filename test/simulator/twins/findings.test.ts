@@ -1,11 +1,15 @@
 /** The faults with which assist did harm on the network of the real OVN-Kubernetes. */
 import assert from 'node:assert/strict';
-import { CONTROL_PLANE, type Fault, type Layout, type TwinFault, twinPlan } from './scenario.ts';
+import type { Fault, TwinFault } from './faults.ts';
+import { judgeTwins } from './judge.ts';
+import type { Layout } from './layout.ts';
+import { CONTROL_PLANE, machinesOf, twinPlan } from './scenario.ts';
 import { playTwins } from './twins.ts';
 
-const usual: Layout = {
+type Setup = Omit<Layout, 'machines'> & { readonly egressNodes: readonly string[] };
+
+const usual: Setup = {
   egressNodes: ['n1', 'n2', 'n3'],
-  secondary: [],
   sluiceNodes: ['n7'],
   managerNode: 'n9',
   egressIPs: [['10.0.0.101'], ['10.0.0.102', '10.0.0.103']],
@@ -18,10 +22,11 @@ const at = (seconds: number, kind: TwinFault, node: string): Fault => ({
   toMs: Infinity,
 });
 
-async function assertHarmless(differences: Partial<Layout>, ...faults: Fault[]): Promise<void> {
-  const layout = { ...usual, ...differences };
+async function assertHarmless(differences: Partial<Setup>, ...faults: Fault[]): Promise<void> {
+  const { egressNodes, ...rest } = { ...usual, ...differences };
+  const layout = { ...rest, machines: machinesOf(egressNodes) };
   const plan = { ...twinPlan(1, layout), chaosMs: 90_000 };
-  const { failure } = await playTwins(plan, layout, faults);
+  const { failure } = await playTwins({ plan, layout, faults }, judgeTwins);
   assert.equal(failure?.sentence, undefined);
 }
 
