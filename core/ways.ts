@@ -3,6 +3,15 @@
 export const wayNames = ['ask', 'confirmed', 'never', 'assist', 'pools'] as const;
 export type WayName = (typeof wayNames)[number];
 
+/** The chart's value `way`, which is what people call each one. '' = none is set. */
+export const chartNames: Readonly<Record<WayName, string>> = {
+  ask: '',
+  confirmed: 'takeover',
+  never: 'bgp-only',
+  assist: 'assist',
+  pools: 'pools',
+};
+
 /** The ways that need the built-in controller, as `PlatformObserved` names them. */
 export type Beside = Extract<WayName, 'assist' | 'pools'>;
 

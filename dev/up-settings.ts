@@ -1,18 +1,12 @@
 /** The settings of `make up`. */
 import { networkInterfaces } from 'node:os';
 import { isObject, parseJson } from '../core/json.ts';
+import { chartNames, type WayName, wayNames } from '../core/ways.ts';
 import type { TopologySize } from './emulators/aws/region.ts';
 import { type EmulatedCloud, emulatedClouds } from './emulators/clouds.ts';
 import type { CrdShape } from './controlplane/crd.ts';
 
-const ways = ['ask', 'confirmed', 'assist', 'pools', 'never'] as const;
-export type Way = (typeof ways)[number];
-
-/** The chart has other names for these values of SLUICE_TAKE_OVER. */
-const chartNames: ReadonlyMap<string, Way> = new Map([
-  ['takeover', 'confirmed'],
-  ['bgp-only', 'never'],
-]);
+export type Way = WayName;
 
 const standIns = ['frr-k8s', 'ovn-kubernetes'] as const;
 export type StandIn = (typeof standIns)[number];
@@ -83,7 +77,7 @@ function webhookOf(env: NodeJS.ProcessEnv, enforcesPools: boolean): boolean {
 
 function wayOf(env: NodeJS.ProcessEnv, crd: CrdShape): Way {
   const name = env['WAY'] || 'ask';
-  const way = chartNames.get(name) ?? ways.find((one) => one === name);
+  const way = wayNames.find((one) => one === name || chartNames[one] === name);
   if (way === undefined) throw new Error(`WAY=${name}: assist, pools, takeover or bgp-only`);
   if (hasBuiltIn(way) && crd !== 'plain')
     throw new Error(`WAY=${name}: the built-in controller needs CRD=plain`);

@@ -118,6 +118,15 @@ describe('sluice check beside the built-in controller', () => {
     assert.equal(statesIn({ way: wayOf('confirmed') }, ...platform).match(/problem/g)?.length, 3);
   });
 
+  it("calls each way by the chart's name", () => {
+    const detailsIn = (way: 'never' | 'assist'): string =>
+      clusterFindings(new Map([...good, ...platform]), { publisher, way: wayOf(way) }, Date.now())
+        .map(({ detail }) => detail)
+        .join('\n');
+    assert.match(detailsIn('never'), /no egressNodeSelector, which bgp-only does not need/);
+    assert.match(detailsIn('assist'), /OVN-Kubernetes, which assist needs/);
+  });
+
   it('needs the right to read the webhook of pools only without the policy', () => {
     const pools = { way: wayOf('pools') };
     const forbidden: Answer = [webhookPath, answer(403, {})];
