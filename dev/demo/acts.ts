@@ -8,9 +8,10 @@ import { openOvnk } from '../emulators/ovnk/ovnk.ts';
 import { findGround } from '../labs/bgp/ground.ts';
 import { region, replaceNode } from './aws.ts';
 import { advertise } from './bgp.ts';
+import type { DemoCluster } from './cluster.ts';
 import { openRouters } from './routers.ts';
 import { bgpStatus, heading, note, type Step } from './screen.ts';
-import { type DemoCluster, runNodeSteps } from './steps.ts';
+import { runNodeSteps } from './steps.ts';
 
 export interface Stage {
   readonly plane: ControlPlane;

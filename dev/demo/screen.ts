@@ -32,6 +32,15 @@ export async function sluice(args: readonly string[], env: NodeJS.ProcessEnv): P
   return typeof code === 'number' ? code : 1;
 }
 
+/** Runs `sluice` without showing its output. Throws unless it exits with 0. */
+export async function runQuietly(args: readonly string[], env: NodeJS.ProcessEnv): Promise<void> {
+  const child = started(args, env, 'pipe');
+  const exited = once(child, 'exit');
+  const output = child.stdout === null ? '' : await text(child.stdout);
+  const [code] = await exited;
+  if (code !== 0) throw new Error(`sluice ${args.join(' ')} exited with ${code}:\n${output}`);
+}
+
 /** What `sluice status` says about BGP, and its table of sessions. */
 export async function bgpStatus(env: NodeJS.ProcessEnv): Promise<string> {
   const child = started(['status'], env, 'pipe');

@@ -34,6 +34,16 @@ export function traceOf(lines: readonly LogLine[]): readonly string[] {
   return [...new Set(sorted.map(textOf))];
 }
 
+/** The trace of a failover, and a sentence if the watcher has seen the node die. */
+export function deathOf(lines: readonly LogLine[]): readonly string[] {
+  const sentence = 'Its agent and its host were both silent, so Sluice took the node for dead.';
+  return [...traceOf(lines), ...(lines.some(isDeath) ? [sentence] : [])];
+}
+
+/** After the grace time for a silent agent, the fact would name the state of the host. */
+const isDeath = ({ event }: LogLine): boolean =>
+  event.kind === 'ReachabilityObserved' && !event.reachable && event.host === undefined;
+
 const textOf = ({ subject, summary }: LogLine): string => `${subject}  ${summary}`;
 
 /** What such changes are called; undefined = the event changes nothing. */
