@@ -13,10 +13,11 @@ import { runInLanes } from './runner/lanes.ts';
 import { filesOf, phasesOf, type Plan, plans } from './runner/plans.ts';
 import {
   countLines,
+  durationLine,
   failed,
   failureLines,
+  type PhaseTime,
   type Result,
-  secondsSince,
   sum,
   withoutSkips,
 } from './runner/result.ts';
@@ -32,7 +33,9 @@ if (chosen === undefined) {
   process.exit(2);
 }
 const summary: string[] = [];
+const phases: PhaseTime[] = [];
 const total = await runPlan(chosen, named);
+summary.push(durationLine(performance.now(), phases));
 console.log([...failureLines(total), ...summary, ...countLines(total)].join('\n'));
 process.exitCode = total.failures.length === 0 ? 0 : 1;
 
@@ -45,7 +48,7 @@ async function runPlan(plan: Plan, files: readonly string[]): Promise<Result> {
   const building = findTools(tools)
     .then(versionsLine)
     .then(
-      (versions) => void summary.unshift(versions),
+      (versions) => void summary.push(versions),
       (error: unknown) => failed(`the servers of the tests\n${String(error)}`),
     );
   const results: Result[] = [];
@@ -66,6 +69,6 @@ async function runPlan(plan: Plan, files: readonly string[]): Promise<Result> {
 async function timed<T>(phase: string, work: () => Promise<T>): Promise<T> {
   const begunMs = performance.now();
   const done = await work();
-  summary.push(`${phase}: ${secondsSince(begunMs)} s`);
+  phases.push({ phase, ms: performance.now() - begunMs });
   return done;
 }

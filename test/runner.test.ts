@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runInLanes } from './runner/lanes.ts';
 import { filesOf, phasesOf, plans } from './runner/plans.ts';
-import { countLines, withoutSkips } from './runner/result.ts';
+import { countLines, durationLine, withoutSkips } from './runner/result.ts';
 
 describe('the plans of the runner', () => {
   it('have no pattern that matches nothing', () => {
@@ -65,6 +65,20 @@ describe('the plans of the runner', () => {
       files.filter((file) => file.startsWith('test/chart/')),
       [],
     );
+  });
+});
+
+describe('the last lines of a run', () => {
+  it('give its whole duration, and name each phase as a part of it', () => {
+    const phases = [
+      { phase: 'compute', ms: 109_000 },
+      { phase: 'real time', ms: 42_300 },
+    ];
+    assert.equal(
+      durationLine(152_000, phases),
+      'The run took 152.0 s. Its phases: "compute" 109.0 s, "real time" 42.3 s.',
+    );
+    assert.equal(durationLine(110_000, phases.slice(0, 1)), 'The run took 110.0 s.');
   });
 });
 

@@ -51,5 +51,19 @@ export function failureLines({ failures }: Result): string[] {
   return failures.length === 0 ? [] : ['Failed:', ...failures.flatMap(startOf)];
 }
 
-export const secondsSince = (begunMs: number): string =>
-  ((performance.now() - begunMs) / 1_000).toFixed(1);
+export interface PhaseTime {
+  readonly phase: string;
+  readonly ms: number;
+}
+
+/** The whole duration comes first, because a phase with the name "real time" looks like it. */
+export function durationLine(totalMs: number, phases: readonly PhaseTime[]): string {
+  const total = `The run took ${secondsOf(totalMs)} s`;
+  if (phases.length < 2) return `${total}.`;
+  const parts = phases.map(({ phase, ms }) => `"${phase}" ${secondsOf(ms)} s`);
+  return `${total}. Its phases: ${parts.join(', ')}.`;
+}
+
+const secondsOf = (ms: number): string => (ms / 1_000).toFixed(1);
+
+export const secondsSince = (begunMs: number): string => secondsOf(performance.now() - begunMs);
