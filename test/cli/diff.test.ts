@@ -1,7 +1,6 @@
 /** `sluice diff`: what the cluster has, and what Sluice would write. */
 import assert from 'node:assert/strict';
 import { diff } from '../../cli/diff/diff.ts';
-import { Failure } from '../../cli/shared/failure.ts';
 import type { Decision } from '../../core/events/decision.ts';
 import type { Event, StoredEvent } from '../../core/events/event.ts';
 import type { Item } from '../../core/events/fact.ts';
@@ -68,7 +67,7 @@ describe('sluice diff', () => {
   });
 
   it('exits with 64 for an EgressIP that does not exist', async () => {
-    await assert.rejects(run('worker-1', 'table', 'wbe'), Failure);
+    await assert.rejects(run('worker-1', 'table', 'wbe'), { name: 'Failure', exitCode: 64 });
   });
 
   it('shows an object that Sluice would create as present, and as `made` in JSON', async () => {
