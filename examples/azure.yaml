@@ -1,6 +1,7 @@
 # Pod networks over BGP on Azure, through a Route Server (docs/guide/azure.md).
-# Works in every way. Replace the subscription, resource group and Route Server with yours; the values here
-# fit the emulator of `make up CLOUD=azure`.
+# Works in every way, except a takeover of OVN-Kubernetes up to 1.3.
+# Replace the subscription, resource group and Route Server with yours; the values here fit the emulator of
+# `make up CLOUD=azure`.
 #
 #   kubectl label node worker-1 worker-2 worker-3 bgp_router=true
 #   kubectl apply -f azure.yaml

@@ -1,7 +1,8 @@
 # A pod network over BGP on AWS. Sluice finds the neighbors in your VPC Route Server, creates the peers there,
 # and turns off the source/destination check of the workers. `docs/guide/aws.md` has the IAM role.
-# Works in every way. Replace the region and the Route Server's ID with yours; the values here fit the
-# emulator of `make up AWS=emulator`.
+# Works in every way, except a takeover of OVN-Kubernetes up to 1.3.
+# Replace the region and the Route Server's ID with yours; the values here fit the emulator of
+# `make up AWS=emulator`.
 #
 #   kubectl label node worker-1 worker-2 worker-3 bgp_router=true
 #   kubectl apply -f bgp-aws.yaml

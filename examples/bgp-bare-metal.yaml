@@ -1,5 +1,6 @@
 # A pod network that two top-of-rack switches learn over BGP. Clients outside the cluster reach its pods by
-# their own addresses. Works in every way, and needs OVN-Kubernetes with frr-k8s, as on OpenShift.
+# their own addresses. It needs OVN-Kubernetes with frr-k8s, as on OpenShift.
+# Works in every way, except a takeover of OVN-Kubernetes up to 1.3.
 #
 #   kubectl label node worker-1 bgp_router=true rack=a
 #   kubectl label node worker-2 bgp_router=true rack=b

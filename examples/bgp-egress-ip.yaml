@@ -1,5 +1,6 @@
 # An egress IP that your switch learns over BGP, as a host route from the node that has it.
-# Works in assist, and also in pools and a takeover. Each egress node must be a router.
+# Works in assist, and also in pools. A takeover needs a patched cluster manager (docs/install/migration.md).
+# Each egress node must be a router.
 #
 #   kubectl label node worker-1 worker-2 bgp_router=true k8s.ovn.org/egress-assignable=
 #   kubectl apply -f bgp-egress-ip.yaml
