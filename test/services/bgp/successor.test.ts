@@ -11,7 +11,8 @@ import { INFRASTRUCTURES } from '../../../core/kinds.ts';
 import { calls, message, scene, seen, standing } from '../aws-sync/cluster.ts';
 import { BgpBench } from './bench.ts';
 import { givenConfig, givenRouting, neighbor } from './givens.ts';
-import { advertised } from './ovnk.ts';
+import { advertised, routesIn } from './ovnk.ts';
+import { changeNode, MINUTE, nextHops } from './routed.ts';
 import { listed, noProbes, notServed, put, Watched } from '../watcher/bench.ts';
 import { azure, cloudAddresses, cloudConfig, google, inCloud } from './cloud-givens.ts';
 import { advertisementsSpec, layer3, putNetwork, reference, theirs, withBeta } from './networks.ts';
@@ -155,6 +156,60 @@ describe('the objects of bgp-cloud-connector', () => {
     await restAdvertising(cluster.observe(platform()));
     assert.equal(cluster.configs.get('v1beta1/cluster')?.status.phase, 'Ready');
     assert.deepEqual(new ClusterDiff(cluster.log).all, []);
+  });
+});
+
+describe('the shared RouteAdvertisements, if Sluice has started before the connector,', () => {
+  const THEIRS = 'bgp-cc-route-advertisements';
+
+  /** Sluice sees the first routing before the connector has made its object. */
+  async function withBoth(isWritten: boolean): Promise<BgpBench> {
+    const cluster = await BgpBench.ready('abc');
+    if (!isWritten) cluster.observe(platform(DEPLOYMENT));
+    await cluster.namespace('app', 'prod').routing(givenRouting('prod', { api })).rest();
+    await cluster.observe(platform(DEPLOYMENT)).rest();
+    const spec = advertisementsSpec({ [ADVERTISE]: 'true' }, {});
+    cluster.put('RouteAdvertisements', THEIRS, { labels: theirs, spec });
+    return cluster;
+  }
+
+  for (const isWritten of [false, true])
+    it(`follows a drain, and is one if ours ${isWritten ? 'exists' : 'is decided'}`, async () => {
+      const cluster = await withBoth(isWritten);
+      await cluster.rest();
+      await cluster.observe(platform()).rest();
+      await cluster.pass(5 * MINUTE);
+      assert.deepEqual(
+        [cluster.names('RouteAdvertisements'), nextHops(cluster)],
+        [[THEIRS], 'abc'],
+      );
+      await changeNode(cluster, 'worker-a', { drainReason: 'annotation' }).rest();
+      await cluster.pass(MINUTE);
+      assert.equal(nextHops(cluster), 'bc');
+      assert.equal(cluster.routingState('v1beta1/prod').phase, 'Ready');
+      assert.equal(await cluster.restart().rest(), 0);
+    });
+
+  it('becomes one without the loss of a route, while OVN-Kubernetes is late', async () => {
+    const cluster = await withBoth(true);
+    putNetwork(cluster, 'by-hand', layer3('10.160.0.0/16'), { [ADVERTISE]: 'true' });
+    cluster.ovnStopped = true;
+    await cluster.observe(platform()).rest();
+    assert.equal(cluster.names('RouteAdvertisements').length, 2);
+    cluster.ovnStopped = false;
+    for (let round = 0; round < 10; round++) {
+      cluster.decide();
+      await cluster.react();
+      assert.equal(nextHops(cluster), 'abc');
+    }
+    assert.deepEqual(cluster.names('RouteAdvertisements'), [THEIRS]);
+    assert.match(String(routesIn(cluster)['worker-a']), /10\.160\./);
+  });
+
+  it('goes with the last routing under both names', async () => {
+    const cluster = await withBoth(true);
+    await cluster.deleteRouting('v1beta1/prod').observe(platform()).rest();
+    assert.deepEqual([cluster.names('RouteAdvertisements'), nextHops(cluster)], [[], '']);
   });
 });
 
