@@ -1,6 +1,6 @@
 /** Which egress IPs OVN-Kubernetes is asked to advertise, and from which nodes it can. */
 import { familyOf } from '../../core/address.ts';
-import { ADVERTISED, type Labels, PRIMARY_UDN, ROLLOUT } from '../../core/annotations.ts';
+import { ADVERTISED, hasLabel, type Labels, PRIMARY_UDN, ROLLOUT } from '../../core/annotations.ts';
 import type { ManagedObject } from '../../core/events/bgp.ts';
 import { listOf, parseJson, property } from '../../core/json.ts';
 import { labelSelectorOf } from '../../core/kube-object.ts';
@@ -32,7 +32,7 @@ export interface Neighbor extends Pick<FrrNeighbor, 'address' | 'peer'> {
   readonly vrf: string;
 }
 
-type Source = Pick<ManagedObject, 'labels' | 'spec'>;
+export type Source = Pick<ManagedObject, 'name' | 'labels' | 'spec'>;
 
 export const asksForEgressIPs = (spec: unknown): boolean =>
   listOf(property(spec, 'advertisements')).includes('EgressIP');
@@ -74,17 +74,21 @@ export function egressAdvertisementsOf(snapshot: Snapshot): readonly EgressAdver
 }
 
 /** The FRRConfigurations once bgp's decisions are written, and a rollout has put its label back. */
-function sourcesOf(state: State): readonly Source[] {
+export function sourcesOf(state: State): readonly Source[] {
   const sources = new Map<string, Source>(
     state.objectsOf('FRRConfiguration').map((source) => [source.name, source]),
   );
   for (const { object, name, desired, labels, spec } of state.objectsDecided.values()) {
     if (object !== 'FRRConfiguration') continue;
     if (desired === 'absent') sources.delete(name);
-    if (desired === 'present')
-      sources.set(name, { labels: { ...sources.get(name)?.labels, ...labels }, spec });
+    if (desired !== 'present') continue;
+    const observed = sources.get(name)?.labels ?? {};
+    // An adopted object keeps the label of bgp-cloud-connector.
+    const written = Object.entries(labels).filter(([key, text]) => !hasLabel(observed, key, text));
+    sources.set(name, { name, labels: { ...observed, ...Object.fromEntries(written) }, spec });
   }
-  return [...sources.values()].map(({ labels, spec }) => ({
+  return [...sources.values()].map(({ name, labels, spec }) => ({
+    name,
     labels: ROLLOUT in labels ? { ...labels, [ADVERTISED]: 'true' } : labels,
     spec,
   }));
