@@ -101,16 +101,19 @@ function statusProblems(
   };
   if (phase !== 'Ready') {
     const state = phase || 'not decided yet';
+    const isEarly = phase === '' || phase === 'Configuring';
+    // The other steps of a new config end by themselves, but no router node appears by itself.
+    const lasting = conditions.find(({ reason }) => isEarly && reason === 'NoRouterNodes');
     const kind: Kind = {
       reason: phase === 'Degraded' ? 'Degraded' : 'NotReady',
       severity: 'problem',
       topic: 'BGP',
       headline: (number) =>
         isConfig ? `BGP routing is ${state}` : `${count(number, 'routed network')} ${state}`,
-      ...((phase === '' || phase === 'Configuring') && { passes: true }),
+      ...(isEarly && lasting === undefined && { passes: true }),
     };
     return [
-      problemOf(kind, state, mainCondition(status)),
+      problemOf(kind, state, lasting ?? mainCondition(status)),
       ...conditions.filter(isWarning).map(warningOf),
     ];
   }

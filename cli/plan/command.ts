@@ -69,7 +69,9 @@ async function runPlan(options: Options, terminal: Terminal): Promise<number> {
   requireChange(ask);
   if (ask.files.includes('-') && words(options, 'from').includes('-'))
     throw new Failure(exit.usage, '-f and --from cannot both read -', 'Save one of them as a file');
-  return checkCurrentAnswers(options, terminal, (log, to) => run(log, ask, to));
+  return checkCurrentAnswers({ ...options, readsAhead: true }, terminal, (log, to) =>
+    run(log, ask, to),
+  );
 }
 
 function words(options: Options, name: string): readonly string[] {

@@ -100,3 +100,15 @@ describe('the problems of a plan', () => {
     }
   });
 });
+
+describe('a plan for a first config', () => {
+  it('says that it will never be Ready only if it selects no router node', async () => {
+    const { log, nowMs } = BgpBench.withNodes('abc');
+    const isNotReady = async (selector: object) => {
+      const config = configObject({ availabilityZones: zones3 }, selector);
+      return (await planned(log, nowMs, [config])).reasons.includes('warning NotReady');
+    };
+    assert.equal(await isNotReady({ bgp_router: 'typo' }), true);
+    assert.equal(await isNotReady({ bgp_router: 'true' }), false);
+  });
+});

@@ -16,6 +16,8 @@ export interface Objects {
   readonly atMs: number;
   /** Files are collected over minutes, so their times cannot be compared to the second. */
   readonly isLive: boolean;
+  /** The question is about a change, which may need kinds that the cluster does not use yet. */
+  readonly readsAhead?: boolean;
   /** What could not be read, a sentence each. */
   readonly notes: readonly string[];
   /** Some input was left out, or may not belong to the rest. The notes say which. */
@@ -55,6 +57,7 @@ export async function liveObjects(options: Options, { signal, nowMs }: Terminal)
     place: config.context === '' ? config.server : `context ${config.context}`,
     atMs: nowMs(),
     isLive: true,
+    readsAhead: options['readsAhead'] === true,
     notes: [],
     list(collection) {
       const listing = lists.get(collection) ?? cluster.list(collection, signal).catch(failed);

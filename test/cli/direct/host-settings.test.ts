@@ -1,6 +1,6 @@
 /** Settings of nodes that defeat an assigned egress IP get a warning, and others get none. */
 import assert from 'node:assert/strict';
-import { egressIP } from './aws-dump.ts';
+import { egressIP, withDump } from './aws-dump.ts';
 import { node, objectOf, said, verdictOn, webNamespace } from './hand-written.ts';
 
 const host = node(1, { cidrs: ['172.20.0.2/24'] });
@@ -62,6 +62,39 @@ describe('an egress IP in a secondary host network', () => {
     const vrf = { name: 'red', vrf: { port: ['eth1'], 'route-table-id': 100 } };
     assert.equal(await verdictWith(nmstate({ 'table-id': 100 }, {}, [vrf])), '3');
     assert.equal(await verdictWith(nmstate({ destination: '10.0.0.0/8' })), '3');
+  });
+});
+
+describe('a plan for the first address in a secondary host network', () => {
+  const gate = (objects: readonly object[], change: string) =>
+    said([webNamespace, ...objects], `plan --fail-on warning -o json ${change}`);
+  const moveTo = (address: string, objects: readonly object[]) =>
+    withDump([egressIP('web', { [address]: '' })], (file) =>
+      gate([host, onPrimary, ...objects], `-f ${file}`),
+    );
+  const verdictOf = ({ code, out }: { code: number; out: string }) =>
+    [code, ...JSON.parse(out).problems.map(({ reason }: { reason: string }) => reason)].join(' ');
+
+  it('has the warnings that status has afterwards', async () => {
+    assert.equal(verdictOf(await moveTo('172.20.0.50', [operator()])), '2 ForwardingOff');
+    const withoutGateway = nmstate({ 'table-id': 100 });
+    assert.equal(verdictOf(await moveTo('172.20.0.50', [withoutGateway])), '2 NoGateway');
+    assert.equal(verdictOf(await moveTo('172.20.0.50', [operator('Global'), nmstate({})])), '0');
+  });
+
+  it('has them if a label gives the address its node', async () => {
+    const unlabelled = JSON.parse(JSON.stringify(host).replace('egress-assignable', 'other'));
+    const objects = [unlabelled, egressIP('web', { '172.20.0.50': '' }), operator()];
+    const answer = await gate(objects, '--label n1 k8s.ovn.org/egress-assignable=');
+    assert.equal(verdictOf(answer), '2 ForwardingOff');
+  });
+
+  it('names the kinds that the files lack, but only if it needs them', async () => {
+    const { err } = await moveTo('172.20.0.50', []);
+    assert.match(err, /not checked: the settings of nodes, .* networks, nodenetworkstates/);
+    const primary = await moveTo('192.0.2.51', []);
+    assert.equal(verdictOf(primary), '0');
+    assert.doesNotMatch(primary.err, /nodenetworkstates/);
   });
 });
 

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { HOST_CIDRS } from '../../../core/annotations.ts';
+import { HOST_CIDRS, PRIMARY_IFADDR } from '../../../core/annotations.ts';
 import { ADVERTISEMENTS, FRR_NAMESPACE } from '../../../core/kinds.ts';
-import { nodeObject, nodes } from '../../../dev/cluster/objects.ts';
+import { egressIPObject, egressIPs, nodeObject, nodes } from '../../../dev/cluster/objects.ts';
 import { auditLogIn } from '../../../dev/controlplane/audit.ts';
 import { applyPlatformCrds } from '../../../dev/controlplane/crd.ts';
 import { tokenOf } from '../../../dev/controlplane/rights.ts';
@@ -174,6 +174,28 @@ describe(`sluice --direct beside ${whichManager}`, function () {
     assert.match(unknown.err + unknown.out, /unknown \(forbidden\): .*frrconfigurations/);
     assert.deepEqual([status.code, why.code, unknown.code], [1, 1, 3]);
     await site.api.call('DELETE', `${ADVERTISEMENTS}/out`);
+  });
+
+  it('reads the settings of hosts ahead only for a plan, and only if a node needs it', async () => {
+    await site.api.call('DELETE', `${egressIPs}/web`);
+    const file = join(site.plane.folder, 'first.json');
+    writeFileSync(file, JSON.stringify(egressIPObject('first', ['10.0.1.3'])));
+    const line = `plan --fail-on warning -f ${file} --direct`;
+    const { code, out } = await run(reader, line);
+    assert.match(out, /10\.0\.1\.3 is in a secondary host network .* needs IP forwarding/);
+    assert.equal(code, 2);
+    const asksForThem = async (words: string) =>
+      /nodenetworkstates/.test(JSON.stringify(await run(limited, words)));
+    assert.deepEqual(
+      [await asksForThem(line), await asksForThem('status --direct')],
+      [true, false],
+    );
+    for (const { metadata } of (await site.api.get(nodes)).items) {
+      const primary = Object.values(JSON.parse(metadata.annotations[PRIMARY_IFADDR]));
+      const annotations = { [HOST_CIDRS]: JSON.stringify(primary) };
+      await site.api.patch(`${nodes}/${metadata.name}`, { metadata: { annotations } });
+    }
+    assert.equal(await asksForThem(line), false);
   });
 
   it('names the node for which the cluster manager assigns nothing', async () => {

@@ -1,0 +1,118 @@
+/** For each manifest of the manual, `plan` predicts the problems of `status` after the apply. */
+import assert from 'node:assert/strict';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { repository } from '../../dev/controlplane/go-module.ts';
+import { temporaryFolder } from '../../dev/controlplane/leftovers.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import { ask } from '../cli/direct/ask.ts';
+import { UpSession } from './dev/up-session.ts';
+
+/** The log is at rest if it has not grown for so long. */
+const REST_MS = 2_000;
+
+/** Manifests that are left out, by a text in them. */
+const unpredictable = {
+  'kind: FRRConfiguration': 'a plan cannot judge hand-written BGP, and says so',
+  'kind: VirtualMachine': 'Sluice does not read that kind',
+};
+
+const clouds = {
+  'examples/bgp-aws.yaml': 'AWS=emulator',
+  'examples/azure.yaml': 'CLOUD=azure',
+  'examples/google-cloud.yaml': 'CLOUD=gcp',
+  'docs/guide/rosa.md': 'AWS=emulator',
+};
+
+/** A manifest, a manifest in a here-document, or a command that prepares the next manifest. */
+const IN_A_GUIDE = new RegExp(
+  [
+    '(?<=^```yaml\\n)apiVersion:[^]*?(?=^```)',
+    '(?<=<<EOF\\n)apiVersion:[^]*?(?=^EOF)',
+    '^kubectl (label (node|namespace)|create namespace|delete egressip) [^$\\n]*$',
+  ].join('|'),
+  'gm',
+);
+
+const isManifest = (step: string) => !step.startsWith('kubectl ');
+
+function stepsIn(file: string, text: string) {
+  if (file.endsWith('.yaml')) {
+    const [head = ''] = text.split(/^# +kubectl apply/m);
+    return [...(head.match(/kubectl label .*/g) ?? []), text];
+  }
+  const steps = (text.match(IN_A_GUIDE) ?? []).filter((step) =>
+    Object.keys(unpredictable).every((part) => !step.includes(part)),
+  );
+  return steps.slice(0, steps.findLastIndex(isManifest) + 1);
+}
+
+function settingsOf(file: string, text: string) {
+  const way = /WAY=takeover|Needs a takeover/.test(text) ? 'takeover' : 'assist';
+  const cloud = Object.entries(clouds).find(([name]) => name === file)?.[1];
+  return ['SAMPLE=1', 'PLAY=frr-k8s,ovn-kubernetes', `WAY=${way}`, ...(cloud ? [cloud] : [])];
+}
+
+interface Answer {
+  readonly events: number;
+  readonly problems: readonly { reason: string; object: string; cause: string }[];
+}
+
+const endsByItself = ({ cause }: { cause: string }) =>
+  /is Configuring(?!: no node has)|not reported/.test(cause);
+
+const keysOf = ({ problems }: Answer) =>
+  new Set(problems.map(({ reason, object }) => `${reason} ${object}`));
+
+describe('sluice plan predicts the problems of', function () {
+  this.timeout(300_000);
+  let up: UpSession;
+  let connection = '';
+
+  afterEach(() => up?.end());
+
+  async function answerTo(line: string): Promise<Answer> {
+    const { out, err } = await ask(`${line} -o json ${connection}`.trim().split(' '));
+    return JSON.parse(out || assert.fail(err));
+  }
+
+  async function statusAtRest() {
+    let last: Answer | undefined;
+    const waiting = { withinMs: 90_000, detail: () => JSON.stringify(last?.problems) };
+    return eventually('the cluster is at rest', waiting, async () => {
+      const { events } = await answerTo('status');
+      await sleep(REST_MS);
+      last = await answerTo('status');
+      return last.events === events && !last.problems.some(endsByItself) && last;
+    });
+  }
+
+  async function assertPredicted(manifest: string) {
+    const file = join(temporaryFolder(), 'manifest.yaml');
+    writeFileSync(file, manifest);
+    const before = keysOf(await statusAtRest());
+    const predicted = keysOf(await answerTo(`plan -f ${file}`)).difference(before);
+    await up.sh(`kubectl apply -f ${file}`);
+    const after = await statusAtRest();
+    const caused = keysOf(after).difference(before);
+    assert.deepEqual([...predicted].sort(), [...caused].sort(), JSON.stringify(after.problems));
+  }
+
+  async function play(settings: readonly string[], steps: readonly string[]) {
+    up = await UpSession.open(...settings);
+    connection = await up.sh('echo --server $NATS_URL --kubeconfig $KUBECONFIG');
+    for (const step of steps) await (isManifest(step) ? assertPredicted(step) : up.sh(step));
+  }
+
+  for (const file of globSync(['examples/*.yaml', 'docs/guide/*.md'], { cwd: repository }).sort()) {
+    const text = readFileSync(join(repository, file), 'utf8');
+    const steps = stepsIn(file, text);
+    const settings = settingsOf(file, text);
+    if (steps.length > 0) it(file, () => play(settings, steps));
+    // Most manifests cause no problem, unless the reader forgets a step.
+    const hasty = steps.filter((step) => !step.startsWith('kubectl label node'));
+    if (hasty.length < steps.length && file.startsWith('docs/'))
+      it(`${file}, without the labels of nodes`, () => play(settings, hasty));
+  }
+});
