@@ -112,6 +112,17 @@ describe('docs/install/gitops.md', function () {
       assert.ok(expressions.every(({ kind }) => kind !== 'EgressIP'));
     });
 
+    it('keeps the namespace for the uninstall, and follows each commit of its source', () => {
+      const [namespace, source] = block('yaml', 'kind: GitRepository\n').split('---\n');
+      const annotations = property(parseYaml(namespace ?? ''), 'metadata', 'annotations');
+      assert.deepEqual(annotations, { 'kustomize.toolkit.fluxcd.io/prune': 'disabled' });
+      const name = property(parseYaml(source ?? ''), 'metadata', 'name');
+      assert.partialDeepStrictEqual(
+        property(parseYaml(block('yaml', 'kind: HelmRelease')), 'spec', 'chart', 'spec'),
+        { reconcileStrategy: 'Revision', sourceRef: { kind: 'GitRepository', name } },
+      );
+    });
+
     it('keeps your objects when the Kustomization is removed', () => {
       assert.equal(property(usual(), 'deletionPolicy'), 'Orphan');
     });
