@@ -35,17 +35,22 @@ const IN_A_GUIDE = new RegExp(
   'gm',
 );
 
+const WITHOUT_SAMPLES = 'kubectl delete egressip --all';
+/** The guide labels them through a machine pool. */
+const ROUTERS_OF_ROSA = 'kubectl label node worker-1 worker-2 worker-3 bgp_router=true';
+
 const isManifest = (step: string) => !step.startsWith('kubectl ');
 
 function stepsIn(file: string, text: string) {
   if (file.endsWith('.yaml')) {
     const [head = ''] = text.split(/^# +kubectl apply/m);
-    return [...(head.match(/kubectl label .*/g) ?? []), text];
+    return [WITHOUT_SAMPLES, ...(head.match(/kubectl label .*/g) ?? []), text];
   }
   const steps = (text.match(IN_A_GUIDE) ?? []).filter((step) =>
     Object.keys(unpredictable).every((part) => !step.includes(part)),
   );
-  return steps.slice(0, steps.findLastIndex(isManifest) + 1);
+  const first = file.endsWith('rosa.md') ? [WITHOUT_SAMPLES, ROUTERS_OF_ROSA] : [];
+  return [...first, ...steps.slice(0, steps.findLastIndex(isManifest) + 1)];
 }
 
 function settingsOf(file: string, text: string) {
@@ -111,8 +116,9 @@ describe('sluice plan predicts the problems of', function () {
     const settings = settingsOf(file, text);
     if (steps.length > 0) it(file, () => play(settings, steps));
     // Most manifests cause no problem, unless the reader forgets a step.
+    // In a cloud the phase then depends on the cloud's answers, which a plan cannot know.
     const hasty = steps.filter((step) => !step.startsWith('kubectl label node'));
-    if (hasty.length < steps.length && file.startsWith('docs/'))
+    if (hasty.length < steps.length && file.startsWith('docs/') && !(file in clouds))
       it(`${file}, without the labels of nodes`, () => play(settings, hasty));
   }
 });

@@ -176,8 +176,18 @@ describe(`sluice --direct beside ${whichManager}`, function () {
     await site.api.call('DELETE', `${ADVERTISEMENTS}/out`);
   });
 
+  it('names the node for which the cluster manager assigns nothing', async () => {
+    await site.post(nodes, nodeObject('orphan', 9, { annotations: { [HOST_CIDRS]: 'garbage' } }));
+    await site.untilAtRest();
+    await site.request('new', ['10.0.1.2']);
+    await site.untilAtRest();
+    const { code, out } = await run(reader, 'why new --direct');
+    assert.match(out, /assigns no address while node orphan has no valid/);
+    assert.equal(code, 1);
+  });
+
   it('reads the settings of hosts ahead only for a plan, and only if a node needs it', async () => {
-    await site.api.call('DELETE', `${egressIPs}/web`);
+    for (const path of [egressIPs, `${nodes}/orphan`]) await site.api.call('DELETE', path);
     const file = join(site.plane.folder, 'first.json');
     writeFileSync(file, JSON.stringify(egressIPObject('first', ['10.0.1.3'])));
     const line = `plan --fail-on warning -f ${file} --direct`;
@@ -196,16 +206,6 @@ describe(`sluice --direct beside ${whichManager}`, function () {
       await site.api.patch(`${nodes}/${metadata.name}`, { metadata: { annotations } });
     }
     assert.equal(await asksForThem(line), false);
-  });
-
-  it('names the node for which the cluster manager assigns nothing', async () => {
-    await site.post(nodes, nodeObject('orphan', 9, { annotations: { [HOST_CIDRS]: 'garbage' } }));
-    await site.untilAtRest();
-    await site.request('new', ['10.0.1.2']);
-    await site.untilAtRest();
-    const { code, out } = await run(reader, 'why new --direct');
-    assert.match(out, /assigns no address while node orphan has no valid/);
-    assert.equal(code, 1);
   });
 
   it('has only got and listed', () => {
