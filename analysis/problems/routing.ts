@@ -70,6 +70,9 @@ const hasNoSession = (status: ResourceStatus | ConfigView): boolean =>
   status.phase !== 'Ready' &&
   status.zones.every(({ sessions }) => sessions.every(({ state }) => state !== 'established'));
 
+/** The other steps of a new config end by themselves, but no router node appears by itself. */
+export const lacksRouters = ({ reason }: Condition): boolean => reason === 'NoRouterNodes';
+
 function statusProblems(
   snapshot: Snapshot,
   object: string,
@@ -102,8 +105,7 @@ function statusProblems(
   if (phase !== 'Ready') {
     const state = phase || 'not decided yet';
     const isEarly = phase === '' || phase === 'Configuring';
-    // The other steps of a new config end by themselves, but no router node appears by itself.
-    const lasting = conditions.find(({ reason }) => isEarly && reason === 'NoRouterNodes');
+    const lasting = isEarly ? conditions.find(lacksRouters) : undefined;
     const kind: Kind = {
       reason: phase === 'Degraded' ? 'Degraded' : 'NotReady',
       severity: 'problem',

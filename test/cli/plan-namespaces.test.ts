@@ -1,9 +1,10 @@
 /** A planned namespace counts for BGP routing as it will once the watcher has seen it. */
 import assert from 'node:assert/strict';
 import { CLUSTER_UDN, type Labels, PRIMARY_UDN } from '../../core/annotations.ts';
-import type { BgpBench } from '../services/bgp/bench.ts';
+import { BgpBench } from '../services/bgp/bench.ts';
+import { zones3 } from '../services/bgp/givens.ts';
 import { routed } from '../services/bgp/routed.ts';
-import { planned } from './planned.ts';
+import { configObject, planned } from './planned.ts';
 
 const namespace = (name: string, labels: object) => ({
   apiVersion: 'v1',
@@ -28,7 +29,9 @@ const withLabels = (cluster: BgpBench, name: string, labels: Labels) =>
 
 async function causesOf({ log, nowMs }: BgpBench, ...objects: readonly object[]) {
   const { problems } = await planned(log, nowMs, objects);
-  return problems.map(({ cause }) => cause).join();
+  // The nodes of the bench lack the annotations for egress IPs.
+  const ofRouting = problems.filter(({ object }) => !object.startsWith('node/'));
+  return ofRouting.map(({ cause }) => cause).join();
 }
 
 describe('a plan for a routing and its namespace', () => {
@@ -39,6 +42,16 @@ describe('a plan for a routing and its namespace', () => {
   it('finds none if a label is missing', async () => {
     for (const labels of [{ [PRIMARY_UDN]: '' }, { [CLUSTER_UDN]: 'blue' }])
       assert.match(await causesOf(await routed('ab'), namespace('new', labels), routing), /blue/);
+  });
+
+  it('judges both as they will be once a first config in the same file is Ready', async () => {
+    const cluster = BgpBench.withNodes('abc');
+    const config = configObject({ availabilityZones: zones3 });
+    const blue = namespace('new', inBlue);
+    assert.equal(await causesOf(cluster, config, blue, routing), '');
+    assert.match(await causesOf(cluster, config, routing), /no namespace has the labels/);
+    const withoutRouters = configObject({ availabilityZones: zones3 }, { bgp_router: 'typo' });
+    assert.match(await causesOf(cluster, withoutRouters, blue, routing), /blue is Pending/);
   });
 
   it('takes an existing namespace only if it was created for a primary network', async () => {

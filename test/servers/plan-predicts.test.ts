@@ -18,6 +18,9 @@ const unpredictable = {
   'kind: VirtualMachine': 'Sluice does not read that kind',
 };
 
+/** The emulator has only this one. A plan cannot know which of them a cloud has. */
+const ROUTE_SERVER = 'rs-09d3fb64afebede10';
+
 const clouds = {
   'examples/bgp-aws.yaml': 'AWS=emulator',
   'examples/azure.yaml': 'CLOUD=azure',
@@ -35,11 +38,21 @@ const IN_A_GUIDE = new RegExp(
   'gm',
 );
 
-const WITHOUT_SAMPLES = 'kubectl delete egressip --all';
+const WITHOUT_SAMPLES =
+  'kubectl delete egressip --all && kubectl label node --all k8s.ovn.org/egress-assignable-';
 /** The guide labels them through a machine pool. */
 const ROUTERS_OF_ROSA = 'kubectl label node worker-1 worker-2 worker-3 bgp_router=true';
 
 const isManifest = (step: string) => !step.startsWith('kubectl ');
+
+/** The sample has a namespace `shop`, and only a new one can get a primary network. */
+function textOf(file: string) {
+  const text = readFileSync(join(repository, file), 'utf8');
+  if (!(file in clouds)) return text;
+  return text
+    .replace(/rs-0\w+/, ROUTE_SERVER)
+    .replace(/(?<=kind: Namespace\nmetadata:\n {2}name: )shop$/m, 'routed-shop');
+}
 
 function stepsIn(file: string, text: string) {
   if (file.endsWith('.yaml')) {
@@ -111,7 +124,7 @@ describe('sluice plan predicts the problems of', function () {
   }
 
   for (const file of globSync(['examples/*.yaml', 'docs/guide/*.md'], { cwd: repository }).sort()) {
-    const text = readFileSync(join(repository, file), 'utf8');
+    const text = textOf(file);
     const steps = stepsIn(file, text);
     const settings = settingsOf(file, text);
     if (steps.length > 0) it(file, () => play(settings, steps));
