@@ -10,7 +10,7 @@ export type OldestTool = 'kube-apiserver' | 'helm' | 'nats-server' | 'node';
 export const oldestVersions: Readonly<Record<OldestTool, string>> = {
   'kube-apiserver': '1.30.3',
   helm: '3.17.1',
-  'nats-server': '2.12.0',
+  'nats-server': '2.12.3',
   node: '22.19.0',
 };
 
@@ -31,6 +31,20 @@ export async function installOldest(): Promise<Readonly<Record<OldestTool, strin
       `nodejs=${oldestVersions.node}`,
     ],
   };
+  const [, natsServer] = await Promise.all([
+    installOnce(conda, () => call('micromamba', micromambaArgs(conda))),
+    installOldestNats(),
+  ]);
+  return {
+    'kube-apiserver': join(conda.folder, 'bin', 'kube-apiserver'),
+    helm: join(conda.folder, 'bin', 'helm'),
+    node: join(conda.folder, 'bin', 'node'),
+    'nats-server': natsServer,
+  };
+}
+
+/** Returns the path of the program. It needs Go. */
+export async function installOldestNats(): Promise<string> {
   const version = oldestVersions['nats-server'];
   const nats: Installation = {
     folder: join(toolCache(), 'oldest-nats'),
@@ -38,14 +52,6 @@ export async function installOldest(): Promise<Readonly<Record<OldestTool, strin
   };
   const module = `github.com/nats-io/nats-server/v2@v${version}`;
   const build = ['install', '-gcflags=all=-dwarf=false', '-trimpath', module];
-  await Promise.all([
-    installOnce(conda, () => call('micromamba', micromambaArgs(conda))),
-    installOnce(nats, () => call('go', build, { GOBIN: nats.folder, CGO_ENABLED: '0' })),
-  ]);
-  return {
-    'kube-apiserver': join(conda.folder, 'bin', 'kube-apiserver'),
-    helm: join(conda.folder, 'bin', 'helm'),
-    node: join(conda.folder, 'bin', 'node'),
-    'nats-server': join(nats.folder, 'nats-server'),
-  };
+  await installOnce(nats, () => call('go', build, { GOBIN: nats.folder, CGO_ENABLED: '0' }));
+  return join(nats.folder, 'nats-server');
 }

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const cache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
-const binary =
+const usualBinary =
   process.env['TEST_ASSET_NATS_SERVER'] ??
   join(cache, 'sluice/tools/nats-server-v2.15.2/nats-server');
 
@@ -30,10 +30,10 @@ process.on('exit', () => {
   for (const child of alive) child.kill('SIGKILL');
 });
 
-export async function startNatsServer(maxFile = '4GB'): Promise<NatsServer> {
+export async function startNatsServer(maxFile = '4GB', binary = usualBinary): Promise<NatsServer> {
   const home = await mkdtemp(join(tmpdir(), 'sluice-nats-'));
   const store = join(home, 'store');
-  let child = await launch(home, -1, maxFile);
+  let child = await launch(binary, home, -1, maxFile);
   const url = await urlOf(home, child);
   const kill = async () => {
     if (child.exitCode !== null || child.signalCode !== null) return;
@@ -46,7 +46,7 @@ export async function startNatsServer(maxFile = '4GB'): Promise<NatsServer> {
     url,
     kill,
     restart: async () => {
-      child = await launch(home, Number(new URL(url).port), maxFile);
+      child = await launch(binary, home, Number(new URL(url).port), maxFile);
       await urlOf(home, child);
     },
     freeze: () => void child.kill('SIGSTOP'),
@@ -66,7 +66,12 @@ export async function startNatsServer(maxFile = '4GB'): Promise<NatsServer> {
   };
 }
 
-async function launch(home: string, port: number, maxFile: string): Promise<ChildProcess> {
+async function launch(
+  binary: string,
+  home: string,
+  port: number,
+  maxFile: string,
+): Promise<ChildProcess> {
   const config = `
     listen: "127.0.0.1:${port}"
     ports_file_dir: "${home}"

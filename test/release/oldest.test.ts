@@ -3,17 +3,47 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { openLog } from '../../adapters/nats/connect.ts';
+import { readToEnd } from '../../cli/shared/read.ts';
 import { CONFIGS, ROUTINGS } from '../../core/kinds.ts';
 import { config, namespace, routing } from '../../dev/cluster/bgp-objects.ts';
 import { BgpSystem } from '../../dev/cluster/bgp-system.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { type Ran, run } from '../../dev/controlplane/helm.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
-import { installOldest, oldestVersions } from '../../dev/controlplane/oldest.ts';
+import { installOldest, installOldestNats, oldestVersions } from '../../dev/controlplane/oldest.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
+import { startNatsServer } from '../adapters/nats-server.ts';
+import { forever } from '../adapters/nats-words.ts';
+import { nodeAt, sees } from '../bench/cluster.ts';
+import { appendTo, plain } from '../bench/long-log.ts';
+import { range } from '../bench/measure.ts';
 import { openSite, type Site } from '../chart/site.ts';
 import { steps } from '../hooks.ts';
 import { lacks } from '../lacks.ts';
+
+describe('the oldest supported nats-server', function () {
+  this.timeout(900_000);
+
+  it('answers reads of the history while it copies a bulk load', async () => {
+    const server = await startNatsServer(undefined, await installOldestNats());
+    const log = await openLog({ servers: [server.url], name: 'test' });
+    const facts = range(500).map((index) => plain(sees(nodeAt(index))));
+    const history = { streams: ['history'], from: 'all' } as const;
+    try {
+      for (const _ of range(36)) await appendTo(log, 'watcher', facts);
+      let copied = 0;
+      while (copied < 18_000) {
+        copied = 0;
+        for await (const _ of readToEnd(log, history, forever)) copied++;
+      }
+      assert.equal(copied, 18_000);
+    } finally {
+      await log.close();
+      await server.stop();
+    }
+  });
+});
 
 describe('the oldest supported versions', function () {
   this.timeout(900_000);
@@ -48,8 +78,10 @@ describe('the oldest supported versions', function () {
 
   it('are those of the manual', async () => {
     const manual = readFileSync(join(repository, 'docs/install/install.md'), 'utf8');
-    for (const version of Object.values(oldestVersions))
-      assert.ok(manual.includes(`${version.replace(/\.\d+$/, '')} or newer`), version);
+    for (const [tool, version] of Object.entries(oldestVersions)) {
+      const named = tool === 'nats-server' ? version : version.replace(/\.\d+$/, '');
+      assert.ok(manual.includes(`${named} or newer`), version);
+    }
     const { minor } = await site.api.get('/version');
     assert.equal(parseInt(minor, 10), Number(oldestVersions['kube-apiserver'].split('.')[1]));
   });
