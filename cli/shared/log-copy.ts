@@ -61,8 +61,17 @@ export class LogCopy {
   at(atMs: number): Readable {
     const events = this.until(atMs);
     return {
-      async *read({ streams, filter, sinceMs = 0, from }) {
-        const isWanted = ({ stream, subject, atMs: writtenMs, isUndated }: Read): boolean =>
+      async *read({ streams, filter, sinceMs = 0, from, earlier }) {
+        const named = earlier && new Set(earlier.subjects);
+        const isWanted = ({
+          stream,
+          subject,
+          sequence,
+          atMs: writtenMs,
+          isUndated,
+        }: Read): boolean =>
+          sequence <= (earlier?.sequence ?? Infinity) &&
+          named?.has(subject.split('.').slice(2).join('.')) !== false &&
           (from === 'last-per-subject' || !isUndated) &&
           (streams.includes('history') || streams.includes(stream)) &&
           writtenMs >= sinceMs &&

@@ -35,7 +35,7 @@ export const idleWays = {
   'bgp-only': () => wayWorld(wayOf('never')),
   'no way': () => besideManager(wayWorld(wayOf('ask'))),
   'shadow mode': () => wayWorld(wayOf('ask', 'shadow')),
-  'assist in shadow mode': () => assistWorld({ way: wayOf('assist', 'shadow') }),
+  'assist in shadow mode': () => wayWorld(wayOf('assist', 'shadow'), {}, assistWorld),
   'bgp-only on a cloud': () =>
     wayWorld(
       wayOf('never'),
@@ -146,12 +146,11 @@ export class Site {
     return incidents;
   }
 
-  async about(command: 'history' | 'why', target: string): Promise<string> {
+  async about(command: 'history' | 'why', target: string, log = this.log): Promise<string> {
     const screen = screenAt(this.world.nowMs);
     const ask = { output: 'text', settings, sinceMs: undefined, atMs: undefined } as const;
-    if (command === 'history')
-      await history(this.log, { ...ask, target: targetOf(target) }, screen);
-    else await why(this.log, { ...ask, target, address: undefined, all: false }, screen);
+    if (command === 'history') await history(log, { ...ask, target: targetOf(target) }, screen);
+    else await why(log, { ...ask, target, address: undefined, all: false }, screen);
     return screen.text();
   }
 }

@@ -1,131 +1,160 @@
-/** A property test: in each way, the incidents of a random night are what the statuses did. */
+/** A property test: in each way, the incidents of a random night are what really happened. */
 import assert from 'node:assert/strict';
 import type { IncidentRecord } from '../../../cli/shared/incidents/text.ts';
-import { EGRESSIPS, NODES } from '../../../core/kinds.ts';
-import { seeded } from '../../../dev/every.ts';
-import { itemsIn } from '../../../dev/emulators/built-in/memory.ts';
 import { seeds, TIMEOUT_MS } from '../../seeds.ts';
-import { idleWays, Site, type WayName, ways } from '../incident-world.ts';
+import { idleWays, type WayName, ways } from '../incident-world.ts';
+import { type Night, playNight, type Trouble } from './night.ts';
 
-const SEEDS = seeds(12, 5);
-const STEPS = 8;
-const MINUTE = 60_000;
-const NODE_NAMES = ['worker-4', 'worker-1'];
+const SEEDS = seeds(12, 4);
+const SECOND = 1_000;
+/** The watcher reports a trouble within this time, also after its own start. */
+const MAX_REPORT_MS = 20 * SECOND;
+/** A controller that runs moves an address within this time of the end of a trouble. */
+const MAX_MOVE_MS = 60 * SECOND;
+/** A node that is down for this long has stopped the traffic of its addresses. */
+const OUTAGE_MS = 60 * SECOND;
 
-/** Adds `web-1 from worker-4` whenever a status in the cluster takes an address from a node. */
-async function recordDepartures({ world }: Site, left: string[], signal: AbortSignal) {
-  const nodes = new Map<string, string>();
-  for await (const batch of world.cluster.watch(EGRESSIPS, signal))
-    for (const event of batch) {
-      const listed = event.kind === 'Replaced' ? event.objects : [];
-      for (const object of event.kind === 'Upserted' ? [event.object] : listed) {
-        const { name } = object.metadata;
-        const [before, now] = [nodes.get(name), itemsIn(object)[0]?.node ?? ''];
-        if (before && before !== now) left.push(`${name} from ${before}`);
-        nodes.set(name, now);
-      }
-    }
-}
-
-/** Each trouble begins, and returns what ends it. */
-function troublesIn(site: Site): Record<string, (node: string) => () => void> {
-  const { world } = site;
-  const silent = (how: false | 'host') => (node: string) => {
-    world.prober.setReachable(node, how);
-    return () => world.prober.setReachable(node, true);
-  };
-  return {
-    'a dead node': silent(false),
-    'a silent agent': silent('host'),
-    'a node that is NotReady': (node) => {
-      site.setReady(node, false);
-      return () => site.setReady(node, true);
-    },
-    'a drain': (node) => {
-      world.drain(node);
-      return () => world.drain(node, false);
-    },
-    'a lost label': (node) => {
-      world.label(node, false);
-      return () => world.label(node, true);
-    },
-    'a join': (node) => {
-      world.joining(`beside-${node}`);
-      return () => world.delete(`${NODES}/beside-${node}`);
-    },
-  };
-}
+type Hit = ReturnType<typeof hitsOf>[number];
 
 const hitsOf = (incidents: readonly IncidentRecord[]) =>
-  incidents.flatMap(({ addresses }) => addresses);
+  incidents.flatMap(({ addresses, cause }) =>
+    addresses.map((one) => {
+      const [startMs, endMs] = [Date.parse(one.start), one.end ? Date.parse(one.end) : Infinity];
+      return { ...one, cause, startMs, endMs };
+    }),
+  );
 
-const openIn = (incidents: readonly IncidentRecord[]) =>
-  hitsOf(incidents).filter(({ end }) => end === undefined);
+/** Undefined = the address has stayed on its node. */
+function departureOf(night: Night, { egressIP, from, to, state, startMs, endMs }: Hit) {
+  if (state === 'Waiting') return undefined;
+  const own = night.departures
+    .filter((one) => one.egressIP === egressIP && one.from === from)
+    .filter(({ atMs }) => (to === from ? atMs < endMs : atMs <= endMs));
+  const watched = own.filter(({ atMs }) => atMs >= startMs && !night.stopOf('watcher', atMs, atMs));
+  const last = watched.at(-1) ?? own.at(-1);
+  const earliestMs = night.stopOf('watcher', startMs - MAX_REPORT_MS, startMs)?.fromMs ?? startMs;
+  return to === from && (last?.atMs ?? 0) < earliestMs - MAX_REPORT_MS ? undefined : last;
+}
 
-async function assertTrue(site: Site, left: readonly string[], down: Set<string>, about: string) {
-  const history: IncidentRecord[] = JSON.parse(await site.history('json', 0)).incidents;
-  const status: IncidentRecord[] = JSON.parse(
-    (await site.status({ output: 'json' })).text,
-  ).incidents;
-  const nodeOf = (name: string) => site.world.nodesOf(name);
-  // An address that still waits on its old node has not left it.
-  const gone = hitsOf(history).filter((one) => one.end || nodeOf(one.egressIP) !== one.from);
-  const told = gone.map(({ egressIP, from }) => `${egressIP} from ${from}`);
-  assert.deepEqual(told.toSorted(), left.toSorted(), about);
-  for (const incidents of [history, status]) {
-    const open = openIn(incidents).map(({ egressIP }) => egressIP);
-    for (const name of site.names) {
-      if (nodeOf(name) === '') assert.ok(open.includes(name), `${about}: ${name} has no node`);
-      else if (!down.has(nodeOf(name))) assert.ok(!open.includes(name), `${about}: ${name} works`);
+/** While the watcher is stopped, a status may change twice. */
+function assertMoves(night: Night, hits: readonly Hit[]) {
+  const told = hits.flatMap((hit) => departureOf(night, hit) ?? []);
+  const watched = night.departures.filter(({ atMs }) => !night.stopOf('watcher', atMs, atMs));
+  assert.deepEqual(
+    watched.filter((one) => !told.includes(one)),
+    [],
+    'these moves are missing',
+  );
+  assert.equal(new Set(told).size, told.length, 'a move is listed twice');
+  const invented = hits.filter(
+    (hit) => hit.state !== 'Waiting' && hit.to !== hit.from && !departureOf(night, hit),
+  );
+  assert.deepEqual(invented, [], 'these never happened');
+}
+
+/** The troubles that may have hit the address. A stopped component postpones their effect. */
+function suspectsOf(night: Night, hit: Hit): readonly Trouble[] {
+  const atMs = departureOf(night, hit)?.atMs ?? Math.min(hit.endMs, night.site.world.nowMs);
+  return night.troubles
+    .filter(({ object, cause }) => cause && [hit.from, hit.egressIP].includes(object))
+    .filter(({ cause }) => cause !== 'NodeDrained' || !(night.way in idleWays))
+    .filter(({ fromMs }) => fromMs <= atMs)
+    .filter(({ untilMs }) => atMs - untilMs <= MAX_MOVE_MS || night.stopOf('any', untilMs, atMs));
+}
+
+/**
+ * When the trouble may first show. A node is not probed during some other troubles. If a stop has
+ * postponed a move until the trouble is undone, the undoing gets the blame (ADR 82).
+ */
+function startsOf(night: Night, { object, changes, fromMs, untilMs }: Trouble): readonly number[] {
+  const others = night.troubles.filter((one) => one.object === object && changes === 'probe');
+  const ends = others.map((one) => one.untilMs).filter((ms) => fromMs < ms && ms < untilMs);
+  return [fromMs, ...ends, ...(night.stopOf('any', fromMs, untilMs) ? [untilMs] : [])];
+}
+
+function assertCauses(night: Night, hits: readonly Hit[]) {
+  for (const hit of hits) {
+    // What the watcher finds at its start may have any order.
+    const departedMs = departureOf(night, hit)?.atMs;
+    if (departedMs && night.stopOf('watcher', departedMs, departedMs)) continue;
+    const suspects = suspectsOf(night, hit);
+    const reportedAt = (atMs: number) => {
+      const stop = night.stopOf('watcher', atMs, atMs + MAX_REPORT_MS);
+      return atMs <= hit.startMs && hit.startMs <= (stop?.untilMs ?? atMs) + MAX_REPORT_MS;
+    };
+    const isRight = suspects.some(
+      (one) => one.cause === hit.cause && startsOf(night, one).some(reportedAt),
+    );
+    const leftMs = departedMs ?? hit.endMs;
+    const isUnknown =
+      hit.cause === 'Other' &&
+      (suspects.length === 0 || suspects.some(({ fromMs }) => night.stopOf('any', fromMs, leftMs)));
+    assert.ok(isRight || isUnknown, `${JSON.stringify(hit)} after ${JSON.stringify(suspects)}`);
+  }
+}
+
+function assertOutages(night: Night, hits: readonly Hit[]) {
+  for (const trouble of night.troubles) {
+    const { fromMs, untilMs, isDown, object, hosted } = trouble;
+    if (!isDown || untilMs - fromMs < OUTAGE_MS || night.stopOf('watcher', fromMs, untilMs))
+      continue;
+    for (const name of hosted) {
+      const own = hits.filter(({ egressIP, from }) => egressIP === name && from === object);
+      const isListed = own.some(({ startMs, endMs }) => startMs <= untilMs && endMs >= fromMs);
+      assert.ok(isListed, `${name} was on ${object} during ${JSON.stringify(trouble)}`);
     }
   }
 }
 
-async function night(way: WayName, seed: number): Promise<number> {
-  const { one } = seeded(seed);
-  const site = await new Site(way, 3).start('worker-1');
-  const { world } = site;
-  const left: string[] = [];
-  const stop = new AbortController();
-  const recording = recordDepartures(site, left, stop.signal);
-  const troubles = Object.entries(troublesIn(site));
-  const lasting = new Map<string, () => void>();
-  const down = new Set<string>();
-  const end = (node: string) => {
-    lasting.get(node)?.();
-    lasting.delete(node);
-    down.delete(node);
-  };
-  const story = [`seed ${seed}`];
-  try {
-    await world.advance(1_000);
-    for (let step = 0; step < STEPS; step++) {
-      const [node, [what, begin]] = [one(NODE_NAMES), one(troubles)];
-      const ms = one([2_500, 12_000, undefined, undefined]);
-      story.push(`${what} of ${node} for ${ms ?? 'long'}`);
-      end(node);
-      lasting.set(node, begin(node));
-      if (/dead|silent|NotReady/.test(what)) down.add(node);
-      await world.advance(ms ?? 0);
-      if (ms !== undefined) end(node);
-      await world.advance(2 * MINUTE);
-      await assertTrue(site, left, down, story.join(', '));
-    }
-    await world.advance(62 * MINUTE);
-    await assertTrue(site, left, down, `${story.join(', ')}, an hour later`);
-    return left.length;
-  } finally {
-    stop.abort();
-    await Promise.all([recording, world.end()]);
+function assertPresent(night: Night, hits: readonly Hit[]) {
+  const { site } = night;
+  for (const name of site.names) {
+    const node = site.world.nodesOf(name);
+    const isOpen = hits.some(({ egressIP, end }) => egressIP === name && end === undefined);
+    const isTroubled = night.troubles.some(
+      ({ object, untilMs }) => [node, name].includes(object) && untilMs === Infinity,
+    );
+    if (node === '') assert.ok(isOpen, `${name} has no node`);
+    else if (!isTroubled && !night.isStopped('any')) assert.ok(!isOpen, `${name} works`);
   }
+}
+
+/** `status` has each incident of its hour as `history` has it, or says that it lacks a part. */
+function assertSame(night: Night, recent: IncidentRecord[], history: IncidentRecord[]) {
+  const sinceMs = night.site.world.nowMs - 3_600 * SECOND;
+  // A stop can postpone a move until its cause is older than the hour.
+  const isPostponed = night.stopOf('any', 0, sinceMs) !== undefined;
+  const inHour = (all: IncidentRecord[]) =>
+    hitsOf(all)
+      .filter(({ endMs }) => endMs >= sinceMs)
+      .map((hit) => (isPostponed ? `${hit.egressIP} ${hit.from} ${hit.state} ${hit.end}` : hit));
+  assert.deepEqual(new Set(inHour(recent)), new Set(inHour(history)));
+  if (isPostponed) return;
+  for (const incident of recent.filter(({ atLeast }) => !atLeast)) {
+    const same = history.find(
+      ({ start, summary }) => start === incident.start && summary === incident.summary,
+    );
+    assert.deepEqual(incident, same, 'status has only a part, and does not say so');
+  }
+}
+
+async function judge(night: Night) {
+  if (night.isStopped('watcher')) return;
+  const { site } = night;
+  const history = JSON.parse(await site.history('json', 0)).incidents;
+  const recent = JSON.parse((await site.status({ output: 'json' })).text).incidents;
+  const hits = hitsOf(history);
+  for (const law of [assertMoves, assertCauses, assertOutages, assertPresent]) law(night, hits);
+  assertSame(night, recent, history);
 }
 
 describe('the incidents of random nights', () => {
   for (const way of Object.keys({ ...ways, ...idleWays }) as WayName[])
-    it(`are the moves and losses in the statuses: ${way}`, async function () {
+    it(`have the moves, causes and starts that the cluster had: ${way}`, async function () {
       this.timeout(TIMEOUT_MS + SEEDS * 10_000);
       let departures = 0;
-      for (let seed = 1; seed <= SEEDS; seed++) departures += await night(way, seed);
+      for (let seed = 1; seed <= SEEDS; seed++)
+        departures += (await playNight(way, seed, judge)).departures.length;
       assert.ok(departures > 0, 'no address has left a node');
     });
 });
