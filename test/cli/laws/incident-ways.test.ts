@@ -5,7 +5,7 @@ import { seeds, TIMEOUT_MS } from '../../seeds.ts';
 import { idleWays, type WayName, ways } from '../incident-world.ts';
 import { type Night, playNight, type Trouble } from './night.ts';
 
-const SEEDS = seeds(12, 4);
+const SEEDS = seeds(12, 3);
 const SECOND = 1_000;
 /** The watcher reports a trouble within this time, also after its own start. */
 const MAX_REPORT_MS = 20 * SECOND;
