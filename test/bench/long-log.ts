@@ -32,12 +32,15 @@ export async function appendTo(
 /**
  * There are twice as many EgressIPs as nodes. The last decisions are the real assigner's. Each
  * round changes every node and EgressIP, so the events of one object are spread over the whole log.
+ * The facts are `ageMs` old. Within an hour, `status` takes those changes for an incident.
  */
 export async function writeLongLog(
   logOf: (service: ServiceName) => NatsLog,
   size: number,
   rounds = KEPT,
+  ageMs = 0,
 ): Promise<void> {
+  const dated = (fact: Fact): NewEvent => ({ ...plain(fact), atMs: Date.now() - ageMs });
   const append = (stream: ServiceName, events: readonly NewEvent[]): Promise<void> =>
     appendTo(logOf(stream), stream, events);
   const nodes = range(size).map((index) => nodeAt(index));
@@ -48,7 +51,7 @@ export async function writeLongLog(
   const once: Fact[] = [...probes, { kind: 'Synced', kinds: ['nodes'], probing: 'grpc' }];
   const created = egressIPs.map((egressIP): Fact => ({ kind: 'EgressIPObserved', egressIP }));
   const decisions = decisionsOn([...nodes.map(sees), ...created, ...once]);
-  await append('watcher', once.map(plain));
+  await append('watcher', once.map(dated));
   let before: { decided: readonly NewDecision[]; observed: readonly Fact[] } | undefined;
   for (const age of range(rounds).reverse()) {
     const [atMs, end] = [Date.now(), await logOf('watcher').endOf('watcher')];
@@ -69,7 +72,7 @@ export async function writeLongLog(
     before = { decided, observed };
     const flapped = nodes.map((node) => sees({ ...node, ready: age % 2 === 0 }));
     await Promise.all([
-      append('watcher', [...flapped, ...observed].map(plain)),
+      append('watcher', [...flapped, ...observed].map(dated)),
       append('assigner', decided),
       append('publisher', decided.map(outcomeOf)),
     ]);

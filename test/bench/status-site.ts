@@ -22,6 +22,9 @@ import { egressIPAt, nodeAt, sees } from './cluster.ts';
 import { answerOf, appendTo, plain, writeLongLog } from './long-log.ts';
 import { range } from './measure.ts';
 
+/** The cluster has been at rest for this long. */
+const PAST_AGE_MS = 3 * 3_600_000;
+
 export interface Shape {
   readonly nodes: number;
   /** Events for each node and EgressIP. */
@@ -70,7 +73,8 @@ export async function onSite<Result>(
     // Its first subscription creates the streams.
     for await (const _ of publisher.subscribe(['publisher'], forever)) break;
     const logs: Partial<Record<ServiceName, NatsLog>> = { watcher, assigner };
-    await writeLongLog((service) => logs[service] ?? publisher, shape.nodes, shape.rounds);
+    const logOf = (service: ServiceName): NatsLog => logs[service] ?? publisher;
+    await writeLongLog(logOf, shape.nodes, shape.rounds, PAST_AGE_MS);
     await untilInHistory(reader, shape.nodes);
     const { assured, processed } = await answerOf(publisherService(), reader);
     const answer = { assured, processed: { publisher: processed['publisher'] ?? 0 } };
