@@ -9,5 +9,5 @@ package: sluice
 name: alpha
 entries:
   - name: sluice.v0.13.0
-    replaces: sluice.v0.11.0
+    replaces: sluice.v0.12.0
     skipRange: <0.13.0
