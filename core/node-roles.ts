@@ -6,9 +6,13 @@ import type { Selector } from './selector.ts';
 export const isControlPlane = (labels: Labels): boolean =>
   ['control-plane', 'master'].some((role) => `node-role.kubernetes.io/${role}` in labels);
 
-/**
- * Whether OVN-Kubernetes ignores the node (rule E5). `ovnkube-node` does not run on Windows, and
- * `others` is the selector of SLUICE_NO_HOSTSUBNET_NODES.
- */
+/** `ovnkube-node` does not run on Windows. */
+const isWindows = (labels: Labels): boolean => labels['kubernetes.io/os'] === 'windows';
+
+/** Whether OVN-Kubernetes ignores the node (rule E5). `others` is SLUICE_NO_HOSTSUBNET_NODES. */
 export const isExcluded = (labels: Labels, others: Selector | undefined): boolean =>
-  labels['kubernetes.io/os'] === 'windows' || others?.matches(labels) === true;
+  isWindows(labels) || others?.matches(labels) === true;
+
+/** The names of the nodes that can run pods of a routed network. */
+export const linuxNodes = (nodes: ReadonlyMap<string, Labels>): readonly string[] =>
+  [...nodes].filter(([, labels]) => !isWindows(labels)).map(([name]) => name);

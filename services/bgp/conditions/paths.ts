@@ -2,6 +2,7 @@
 import { familyOf } from '../../../core/address.ts';
 import { configKindOf } from '../../../core/events/apis.ts';
 import type { Condition, ManagedObject } from '../../../core/events/bgp.ts';
+import { linuxNodes } from '../../../core/node-roles.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { shapeOf } from '../../../core/routing/networks.ts';
 import { pathsTo, readyNodes } from '../../../core/routing/paths.ts';
@@ -81,7 +82,9 @@ function layer3Warnings(
 ): readonly ConditionResult[] {
   if (!shapeOf(network).isLayer3) return [];
   const routers = new Set(expected);
-  const others = [...state.nodes.keys()].filter((node) => !routers.has(node)).toSorted();
+  const others = linuxNodes(state.nodes)
+    .filter((node) => !routers.has(node))
+    .toSorted();
   const ready = readyNodes(state);
   const down = expected
     .filter((node) => !ready.has(node) || isArriving(arrivals, node))
