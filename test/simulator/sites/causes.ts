@@ -2,6 +2,7 @@
 import type { Item } from '../truth.ts';
 import type { Fabric } from '../twins/fabric.ts';
 import { type Fault, hasEffect } from '../twins/faults.ts';
+import { TICK_MS } from '../twins/kubernetes.ts';
 import type { Status } from '../twins/play.ts';
 import { CALM_MS } from '../twins/scenario.ts';
 import type { Twins } from '../twins/twins.ts';
@@ -22,6 +23,8 @@ export type Cause = keyof typeof causes;
 const ROUND_MS: number = 11_000;
 /** Sluice has probed a node that is back by then, and has restored its label. */
 const RETURN_MS: number = 2_500;
+/** Sluice knows of a new node by then. */
+const NEWS_MS: number = 1_000;
 /** Sluice has reminded the manager of an address by then, once the join has ended. */
 const REMINDER_MS: number = 20_000;
 
@@ -62,18 +65,34 @@ export class Loss {
 
   #ofUnassigned(): Cause {
     const { layout, faults, assisted } = this.#twins;
-    const joins = faults.filter(({ kind }) => kind === 'node joins');
-    if (joins.some((one) => this.#isRecent(one, REMINDER_MS))) return 'join';
+    const isUnforeseen = ({ kind, fromMs }: Fault): boolean =>
+      kind === 'node joins' &&
+      assisted.removals.some(({ atMs }) => atMs >= fromMs - ROUND_MS && atMs <= fromMs + NEWS_MS);
+    if (faults.some((one) => isUnforeseen(one) && this.#isRecent(one, REMINDER_MS))) return 'join';
+    const { node, atMs: leftMs } = this.#lastDeparture;
     const moveMs = 2 * (layout.cloudCallMs ?? 0);
-    const leftMs = this.#past.at(-1)?.atMs ?? 0;
     if (moveMs > 0 && this.#nowMs - leftMs <= moveMs + ROUND_MS) return 'cloud';
-    const unlabelled = assisted.samples.findLast(({ atMs }) => atMs <= this.#nowMs)?.unlabelled;
-    const isAwaited = (one: Fault): boolean =>
-      unlabelled?.includes(one.node) === true && this.#isRecent(one, RETURN_MS);
-    if (this.#outages.some(isAwaited)) return 'noRoom';
-    return this.#outages.some((one) => this.#isRecent(one, ROUND_MS + moveMs))
-      ? 'rounds'
-      : 'unknown';
+    const isBorrowed = (atMs: number): boolean =>
+      assisted.samples.findLast((one) => one.atMs <= atMs)?.unlabelled.includes(node) === true;
+    const hasReturned = (one: Fault, withinMs: number): boolean =>
+      one.toMs <= this.#nowMs && this.#isRecent(one, withinMs);
+    const own = this.#outages.filter((one) => one.node === node);
+    if (isBorrowed(this.#nowMs) && own.some((one) => hasReturned(one, RETURN_MS))) return 'noRoom';
+    // Where the manager took the address by itself, it may also have noticed an outage first.
+    const isOfManager = !isBorrowed(leftMs + TICK_MS);
+    const explains = (one: Fault): boolean =>
+      isOfManager ? this.#isRecent(one, ROUND_MS + moveMs) : hasReturned(one, ROUND_MS + moveMs);
+    return this.#outages.some(explains) ? 'rounds' : 'unknown';
+  }
+
+  /** The node that an address has last left without getting another one. */
+  get #lastDeparture(): { readonly node: string; readonly atMs: number } {
+    const departures = this.#past.flatMap(({ atMs, items }, index) =>
+      (this.#past[index - 1]?.items ?? [])
+        .filter(({ egressIP }) => items.every((item) => item.egressIP !== egressIP))
+        .map(({ node }) => ({ node, atMs })),
+    );
+    return departures.at(-1) ?? { node: '', atMs: 0 };
   }
 
   get #outages(): readonly Fault[] {
