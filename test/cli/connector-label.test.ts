@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { problemsOf } from '../../analysis/problems.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
-import { BGP_MANAGER, MANAGED_BY, SUCCESSOR } from '../../core/annotations.ts';
+import { BGP_MANAGER, DRAINED, MANAGED_BY, SUCCESSOR } from '../../core/annotations.ts';
 import { canonicalJson } from '../../core/json.ts';
 import { BgpBench } from '../services/bgp/bench.ts';
 import { givenConfig, zones3 } from '../services/bgp/givens.ts';
@@ -89,8 +89,21 @@ describe("a user's RouteAdvertisements that selects by the label of bgp-cloud-co
       assert.deepEqual([advertisers(cluster), reported(cluster)], ['worker-b', [expected]]);
     });
 
+  it('follows a drain with the selector of the manual', async () => {
+    const undrained = { key: DRAINED, operator: 'NotIn', values: ['true'] };
+    const cluster = await afterTheSwitch({
+      matchExpressions: [...byBoth.matchExpressions, undrained],
+    });
+    await changeNode(cluster, 'worker-a', { drainReason: 'annotation' }).rest();
+    await cluster.pass(MINUTE);
+    assert.deepEqual([advertisers(cluster), reported(cluster)], ['worker-b', []]);
+  });
+
   it('is told apart from one with a harmless selector', async () => {
-    for (const selector of [{}, byBoth, { matchLabels: { use: 'uplink' } }]) {
+    const notSluice = {
+      matchExpressions: [{ key: MANAGED_BY, operator: 'NotIn', values: [BGP_MANAGER] }],
+    };
+    for (const selector of [{}, byBoth, notSluice, { matchLabels: { use: 'uplink' } }]) {
       const cluster = await afterTheSwitch(selector);
       assert.deepEqual([reported(cluster), (await planFor(cluster, zones3)).code], [[], 0]);
     }

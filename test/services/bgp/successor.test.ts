@@ -1,6 +1,7 @@
 /** Moving in from bgp-cloud-connector: its objects are adopted in place (ADR 61). */
 import assert from 'node:assert/strict';
 import { ClusterDiff } from '../../../analysis/diff.ts';
+import { problemsOf } from '../../../analysis/problems.ts';
 import { Snapshot } from '../../../analysis/snapshot.ts';
 import { bgpReportOf, summaryOf } from '../../../cli/status/bgp.ts';
 import { ADVERTISE, ADVERTISED, NETWORK_REF } from '../../../core/annotations.ts';
@@ -173,43 +174,43 @@ describe('the shared RouteAdvertisements, if Sluice has started before the conne
     return cluster;
   }
 
-  for (const isWritten of [false, true])
-    it(`follows a drain, and is one if ours ${isWritten ? 'exists' : 'is decided'}`, async () => {
-      const cluster = await withBoth(isWritten);
-      await cluster.rest();
-      await cluster.observe(platform()).rest();
-      await cluster.pass(5 * MINUTE);
-      assert.deepEqual(
-        [cluster.names('RouteAdvertisements'), nextHops(cluster)],
-        [[THEIRS], 'abc'],
-      );
-      await changeNode(cluster, 'worker-a', { drainReason: 'annotation' }).rest();
-      await cluster.pass(MINUTE);
-      assert.equal(nextHops(cluster), 'bc');
-      assert.equal(cluster.routingState('v1beta1/prod').phase, 'Ready');
-      assert.equal(await cluster.restart().rest(), 0);
-    });
+  const reasonsIn = ({ log, nowMs }: BgpBench) =>
+    problemsOf(new Snapshot({ excluded: undefined }, log), nowMs)
+      .filter(({ kind }) => kind.topic === 'BGP')
+      .map(({ kind }) => kind.reason);
 
-  it('becomes one without the loss of a route, while OVN-Kubernetes is late', async () => {
-    const cluster = await withBoth(true);
-    putNetwork(cluster, 'by-hand', layer3('10.160.0.0/16'), { [ADVERTISE]: 'true' });
-    cluster.ovnStopped = true;
+  async function assertDrains(cluster: BgpBench): Promise<void> {
+    await changeNode(cluster, 'worker-a', { drainReason: 'annotation' }).rest();
+    await cluster.pass(MINUTE);
+    assert.equal(nextHops(cluster), 'bc');
+    assert.equal(cluster.routingState('v1beta1/prod').phase, 'Ready');
+    assert.equal(await cluster.restart().rest(), 0);
+  }
+
+  async function switched(cluster: BgpBench): Promise<void> {
+    await cluster.rest();
     await cluster.observe(platform()).rest();
-    assert.equal(cluster.names('RouteAdvertisements').length, 2);
-    cluster.ovnStopped = false;
-    for (let round = 0; round < 10; round++) {
-      cluster.decide();
-      await cluster.react();
-      assert.equal(nextHops(cluster), 'abc');
-    }
-    assert.deepEqual(cluster.names('RouteAdvertisements'), [THEIRS]);
-    assert.match(String(routesIn(cluster)['worker-a']), /10\.160\./);
+    await cluster.pass(5 * MINUTE);
+  }
+
+  it("is the connector's if ours was only decided, and follows a drain", async () => {
+    const cluster = await withBoth(false);
+    await switched(cluster);
+    assert.deepEqual([cluster.names('RouteAdvertisements'), nextHops(cluster)], [[THEIRS], 'abc']);
+    assert.deepEqual(reasonsIn(cluster), []);
+    await assertDrains(cluster);
   });
 
-  it('goes with the last routing under both names', async () => {
+  it('loses no route if both exist, and is a warning until a person deletes one', async () => {
     const cluster = await withBoth(true);
-    await cluster.deleteRouting('v1beta1/prod').observe(platform()).rest();
-    assert.deepEqual([cluster.names('RouteAdvertisements'), nextHops(cluster)], [[], '']);
+    putNetwork(cluster, 'by-hand', layer3('10.160.0.0/16'), { [ADVERTISE]: 'true' });
+    await switched(cluster);
+    assert.equal(cluster.names('RouteAdvertisements').length, 2);
+    assert.match(String(routesIn(cluster)['worker-a']), /10\.160\./);
+    assert.deepEqual(reasonsIn(cluster), ['SecondAdvertisements']);
+    await cluster.remove('RouteAdvertisements', THEIRS).rest();
+    assert.deepEqual([nextHops(cluster), reasonsIn(cluster)], ['abc', []]);
+    await assertDrains(cluster);
   });
 });
 
