@@ -91,7 +91,7 @@ export interface TimelineIncidents {
   /** As they stood at `toMs`, the newest first. The limit leaves out ended ones first. */
   readonly incidents: readonly MapIncident[];
   readonly moreIncidents: number;
-  /** Incidents that were over by then are missing. Absent = all until `toMs` are unknown. */
+  /** Incidents that were over by then may be missing. Absent = all until `toMs` are unknown. */
   readonly incidentsSinceMs?: number;
   /** The last times since then in which no watcher was recording. Absent = there are none. */
   readonly unwatched?: readonly { readonly fromMs: number; readonly untilMs: number }[];

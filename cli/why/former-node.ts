@@ -23,8 +23,9 @@ export async function whyFormerNode(
       ? `was deleted at ${moment(fact.atMs, terminal.nowMs())}`
       : 'is no egress node: no EgressIP selects it';
   const sentence = `${name} ${state}. For its past, see: sluice history node/${name}`;
-  const incidents = output === 'json' ? [] : await incidentsOfNode(log, snapshot, name, terminal);
-  if (incidents.length === 0) throw new Failure(exit.notFine, sentence);
-  writeText(terminal, `${printable(sentence)}\n\n${nodeIncidentsText(incidents, all, terminal)}`);
+  if (output === 'json') throw new Failure(exit.notFine, sentence);
+  const found = await incidentsOfNode(log, snapshot, name, terminal);
+  if (found.incidents.length === 0) throw new Failure(exit.notFine, sentence);
+  writeText(terminal, `${printable(sentence)}\n\n${nodeIncidentsText(found, all, terminal)}`);
   return exit.notFine;
 }

@@ -68,7 +68,7 @@ function listedText(answer: TimelineAnswer, when: string): string {
     return `The list leaves out ${count(moreIncidents, 'earlier incident')}. See: sluice history`;
   const none = incidents.length === 0 ? 'No incident' : 'No other incident';
   const since = momentOf(incidentsSinceMs);
-  return `${none} has begun${when} since ${since}. Those that ended earlier are not listed.`;
+  return `${none} has begun${when} since ${since}. For earlier ones, see: sluice history`;
 }
 
 function EventList({ events, go }: { readonly events: readonly TimelineEvent[]; readonly go: Go }) {
