@@ -28,11 +28,12 @@ export type Query =
 /** The last stored message that has arrived. While it changes, the server sends other batches. */
 const busy = new WeakMap<Connection, Delivery>();
 
-/** Rejects with Unanswered when the batch is incomplete, or there is no such stream. */
+/** Rejects with Unanswered if the batch is incomplete, there is no such stream, or on abort. */
 export function directGet(
   reading: Pick<StreamReading, 'connection' | 'stream' | 'onProgress'>,
   query: Query,
   searches: boolean,
+  signal?: AbortSignal,
 ): Promise<Batch> {
   const { connection, stream, onProgress } = reading;
   return new Promise((resolve, reject) => {
@@ -40,12 +41,14 @@ export function directGet(
     const attempts: Subscription[] = [];
     const end = (): void => {
       timer.stop();
+      signal?.removeEventListener('abort', abort);
       for (const attempt of attempts) attempt.close();
     };
     const fail = (why: string): void => {
       end();
       reject(new Unanswered(`direct get from ${stream}: ${why}`));
     };
+    const abort = (): void => fail('the reader has stopped');
     const receive = (delivery: Delivery): void => {
       timer.restart();
       const { status } = delivery;
@@ -70,14 +73,19 @@ export function directGet(
       connection.publish(`$JS.API.DIRECT.GET.${stream}`, json(query), {}, attempt.inbox);
     };
     let seen = busy.get(connection);
+    let repetitions = 0;
     const timer = new LinkTimer(connection, (waitedMs) => {
       if (waitedMs >= (searches ? SEARCH_SILENCE_MS : SILENCE_MS)) return fail('no answer');
       const isIdle = seen === busy.get(connection);
       seen = busy.get(connection);
-      const isDue = !searches || Number.isInteger(Math.log2(waitedMs / STEP_MS));
-      if (messages.length === 0 && isIdle && isDue && connection.connected()) send();
+      const isDue = !searches || waitedMs >= STEP_MS * 2 ** repetitions;
+      if (messages.length > 0 || !isIdle || !isDue || !connection.connected()) return;
+      repetitions += 1;
+      send();
     });
-    send();
+    signal?.addEventListener('abort', abort);
+    if (signal?.aborted === true) abort();
+    else send();
   });
 }
 

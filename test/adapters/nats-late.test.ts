@@ -82,6 +82,40 @@ describe('a wait for NATS', () => {
     assert.deepEqual(sent(), [2, 2]);
   });
 
+  function silentServer() {
+    const publish = mock.fn();
+    const receivers: ((delivery: object) => void)[] = [];
+    const subscribe = (receive: (delivery: object) => void) => {
+      receivers.push(receive);
+      return { inbox: '', close: () => {} };
+    };
+    const connection = { connected: () => true, subscribe, publish } as unknown as Connection;
+    return { reading: { connection, stream: 'S' }, publish, receivers };
+  }
+
+  it('ends a search when its reader stops, and not only with its silence', async () => {
+    const { reading, publish } = silentServer();
+    const stop = new AbortController();
+    const ended = mock.fn();
+    directGet(reading, { seq: 1 }, true, stop.signal).catch(ended);
+    stop.abort();
+    await pass(2_000);
+    assert.deepEqual([ended.mock.callCount(), publish.mock.callCount()], [1, 1]);
+  });
+
+  it('makes up for the repetition of a search that other answers have put off', async () => {
+    const { reading, publish, receivers } = silentServer();
+    directGet(reading, { seq: 1 }, true).catch(() => {});
+    for (let step = 0; step < 4; step++) {
+      void directGet(reading, { seq: 2 }, false);
+      receivers.at(-1)?.({ status: 0, header: () => '', data: new Uint8Array() });
+      await pass(STEP_MS);
+    }
+    const before = publish.mock.callCount();
+    await pass(STEP_MS);
+    assert.equal(publish.mock.callCount(), before + 1);
+  });
+
   const read = { streams: ['watcher'], from: 'all' } as const;
   const refusing: Partial<Readable> = { streamHealth: () => Promise.reject(new Error('TIMEOUT')) };
   for (const [when, more, message] of [
