@@ -89,7 +89,6 @@ export class Memory {
 
   forget(name: string): void {
     this.#items.delete(name);
-    this.#marks.delete(name);
   }
 
   /** Keeps what may stay, and finds nodes for the rest. False if an address has none. */
