@@ -73,14 +73,14 @@ export function directGet(
       connection.publish(`$JS.API.DIRECT.GET.${stream}`, json(query), {}, attempt.inbox);
     };
     let seen = busy.get(connection);
-    let repetitions = 0;
+    let dueMs = STEP_MS;
     const timer = new LinkTimer(connection, (waitedMs) => {
       if (waitedMs >= (searches ? SEARCH_SILENCE_MS : SILENCE_MS)) return fail('no answer');
       const isIdle = seen === busy.get(connection);
       seen = busy.get(connection);
-      const isDue = !searches || waitedMs >= STEP_MS * 2 ** repetitions;
+      const isDue = !searches || waitedMs >= dueMs;
       if (messages.length > 0 || !isIdle || !isDue || !connection.connected()) return;
-      repetitions += 1;
+      dueMs = 2 * waitedMs;
       send();
     });
     signal?.addEventListener('abort', abort);

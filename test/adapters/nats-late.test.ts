@@ -114,6 +114,8 @@ describe('a wait for NATS', () => {
     const before = publish.mock.callCount();
     await pass(STEP_MS);
     assert.equal(publish.mock.callCount(), before + 1);
+    await pass(4 * STEP_MS);
+    assert.equal(publish.mock.callCount(), before + 1);
   });
 
   const read = { streams: ['watcher'], from: 'all' } as const;
