@@ -87,8 +87,8 @@ describe('a read of many subjects', () => {
     for (const request of seen.requests.splice(0).reverse()) await answerAll(request);
     names.resolve(['web']);
     await turn();
-    stop.abort();
     await answerAll(seen.requests[0]);
+    stop.abort();
     const read = reader.take()?.messages.map((one) => one.delivery.subject);
     assert.deepEqual(read, [subjects[0], ...nodes]);
   });
@@ -102,8 +102,8 @@ describe('a read of many subjects', () => {
     mock.timers.tick(STEP_MS);
     assert.equal(seen.requests.length, 3);
     seen.closed = 0;
-    stop.abort();
     await answerAll(seen.requests[2]);
+    stop.abort();
     assert.equal(seen.closed, 3, 'the lost attempt at the first message, and both at the end');
   });
 });

@@ -55,9 +55,9 @@ describe('a search of a long stream', () => {
     await pass(9_000);
     answer(reply(0, 900_000));
     assert.equal(seen.progress, 2);
-    stop.abort();
     answer(reply(204));
     await turn();
+    stop.abort();
     assert.deepEqual(sequences(), [1, 900_000]);
   });
 
