@@ -170,6 +170,37 @@ describe('a watch of a failing Kubernetes API', () => {
     assert.deepEqual(brief(await seen), ['Put web 12']);
   });
 
+  it('reports a cut only if the watch before it was cut, too', async () => {
+    const here = await watching({ steadyMs: 0 });
+    let { watch } = here;
+    const reports = [];
+    for (const [index, ending] of (['cut', 'end', 'cut', 'cut'] as const).entries()) {
+      const seen = index === 0 ? here.observed : here.next();
+      watch.event('ADDED', object('web', String(11 + index)));
+      await seen;
+      const idle = here.next();
+      watch[ending]();
+      watch = (await here.api.next()).open();
+      reports.push(here.troubles.length);
+      watch.event('MODIFIED', object('web', String(11 + index)));
+      await idle;
+    }
+    assert.deepEqual(reports, [0, 0, 0, 1]);
+    assert.match(here.troubles[0] ?? '', /was cut/);
+  });
+
+  it('reports a server that is gone after it has cut the watch', async () => {
+    const here = await watching();
+    here.watch.event('ADDED', object('web', '11'));
+    await here.observed;
+    void here.next();
+    here.watch.cut();
+    (await here.api.next()).refuse(503, 'no backend');
+    await here.api.next();
+    assert.equal(here.troubles.length, 1);
+    assert.match(here.troubles[0] ?? '', /was refused: .*no backend/);
+  });
+
   it('renews an idle watch at once, without a report', async () => {
     const timer = silenceTimer();
     const here = await watching({ ...atOnceOrNever, silenceMs: SILENCE_MS });
