@@ -80,7 +80,7 @@ export function directGet(
       seen = busy.get(connection);
       const isDue = !searches || waitedMs >= dueMs;
       if (messages.length > 0 || !isIdle || !isDue || !connection.connected()) return;
-      dueMs = 2 * waitedMs;
+      while (dueMs <= waitedMs) dueMs *= 2;
       send();
     });
     signal?.addEventListener('abort', abort);

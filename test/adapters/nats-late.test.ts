@@ -112,10 +112,12 @@ describe('a wait for NATS', () => {
       await pass(STEP_MS);
     }
     const before = publish.mock.callCount();
-    await pass(STEP_MS);
-    assert.equal(publish.mock.callCount(), before + 1);
-    await pass(4 * STEP_MS);
-    assert.equal(publish.mock.callCount(), before + 1);
+    const repeatedAtMs = [];
+    for (let atMs = 5 * STEP_MS; atMs < 10_000; atMs += STEP_MS) {
+      await pass(STEP_MS);
+      if (publish.mock.callCount() > before + repeatedAtMs.length) repeatedAtMs.push(atMs);
+    }
+    assert.deepEqual(repeatedAtMs, [1_250, 2_000, 4_000, 8_000]);
   });
 
   const read = { streams: ['watcher'], from: 'all' } as const;
