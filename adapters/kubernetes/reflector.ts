@@ -22,8 +22,8 @@ interface Position {
   confirmedMs: number;
   /** Watches in a row that found no working server. */
   unserved: number;
-  /** Whether the last watch lost its connection. */
-  wasCut?: boolean;
+  /** The version at which a watch last lost its connection. */
+  cutAt?: string | undefined;
 }
 
 interface Reflected {
@@ -151,11 +151,12 @@ function afterWatch(
   const steady = lastedMs >= what.timing.steadyMs;
   if (steady) pace.steady();
   if (ending.kind !== 'Refused') position.unserved = 0;
-  const isFirstCut = ending.kind === 'Cut' && position.wasCut !== true;
-  position.wasCut = ending.kind === 'Cut';
   if (ending.kind === 'Idle' || (ending.kind === 'Ended' && steady)) return 0;
   // A server that stops can cut its watches. The next watch shows whether another server answers.
-  if (isFirstCut) return pace.failed(0);
+  if (ending.kind === 'Cut' && position.cutAt !== position.version) {
+    position.cutAt = position.version;
+    return pace.failed(0);
+  }
   what.onTrouble(`the watch of ${what.collection} ${sentenceOfEnding(watched)}`);
   if (ending.kind === 'Cut' || ending.kind === 'Ended') return pace.failed(0);
   if (ending.kind === 'Refused') return afterRefusal(ending.answer, position, pace);

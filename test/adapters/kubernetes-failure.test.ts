@@ -170,22 +170,25 @@ describe('a watch of a failing Kubernetes API', () => {
     assert.deepEqual(brief(await seen), ['Put web 12']);
   });
 
-  it('reports a cut only if the watch before it was cut, too', async () => {
+  it('reports a cut only if the version has not advanced since the last one', async () => {
     const here = await watching({ steadyMs: 0 });
-    let { watch } = here;
-    const reports = [];
-    for (const [index, ending] of (['cut', 'end', 'cut', 'cut'] as const).entries()) {
-      const seen = index === 0 ? here.observed : here.next();
-      watch.event('ADDED', object('web', String(11 + index)));
-      await seen;
-      const idle = here.next();
-      watch[ending]();
+    let { watch, observed } = here;
+    for (const version of ['11', '12']) {
+      watch.event('ADDED', object('web', version));
+      await observed;
+      observed = here.next();
+      watch.cut();
       watch = (await here.api.next()).open();
-      reports.push(here.troubles.length);
-      watch.event('MODIFIED', object('web', String(11 + index)));
-      await idle;
     }
-    assert.deepEqual(reports, [0, 0, 0, 1]);
+    watch.end();
+    watch = (await here.api.next()).open();
+    assert.equal(here.troubles.length, 0);
+    watch.event('MODIFIED', object('web', '12'));
+    await observed;
+    void here.next();
+    watch.cut();
+    await here.api.next();
+    assert.equal(here.troubles.length, 1);
     assert.match(here.troubles[0] ?? '', /was cut/);
   });
 
