@@ -153,7 +153,7 @@ function afterWatch(
   if (ending.kind !== 'Refused') position.unserved = 0;
   if (ending.kind === 'Idle' || (ending.kind === 'Ended' && steady)) return 0;
   // A server that stops can cut its watches. The next watch shows whether another server answers.
-  if (ending.kind === 'Cut' && position.cutAt !== position.version) {
+  if (ending.kind === 'Cut' && steady && position.cutAt !== position.version) {
     position.cutAt = position.version;
     return pace.failed(0);
   }

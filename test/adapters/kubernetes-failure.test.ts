@@ -170,7 +170,7 @@ describe('a watch of a failing Kubernetes API', () => {
     assert.deepEqual(brief(await seen), ['Put web 12']);
   });
 
-  it('reports a cut only if the version has not advanced since the last one', async () => {
+  it('reports the cut of a stable watch only at the version of the last cut', async () => {
     const here = await watching({ steadyMs: 0 });
     let { watch, observed } = here;
     for (const version of ['11', '12']) {
@@ -192,8 +192,18 @@ describe('a watch of a failing Kubernetes API', () => {
     assert.match(here.troubles[0] ?? '', /was cut/);
   });
 
+  it('reports the cut of a young watch, because its pauses grow', async () => {
+    const here = await watching({ steadyMs: 60_000 });
+    here.watch.event('ADDED', object('web', '11'));
+    await here.observed;
+    void here.next();
+    here.watch.cut();
+    await here.api.next();
+    assert.match(here.troubles[0] ?? '', /was cut/);
+  });
+
   it('reports a server that is gone after it has cut the watch', async () => {
-    const here = await watching();
+    const here = await watching({ steadyMs: 0 });
     here.watch.event('ADDED', object('web', '11'));
     await here.observed;
     void here.next();
