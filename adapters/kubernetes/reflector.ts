@@ -22,7 +22,7 @@ interface Position {
   confirmedMs: number;
   /** Watches in a row that found no working server. */
   unserved: number;
-  /** The version at which a watch last lost its connection. */
+  /** The version at which a steady watch was last cut. */
   cutAt?: string | undefined;
 }
 

@@ -26,6 +26,16 @@ function silenceTimer() {
   return { untilRestarted: () => restarts.next(), expire: () => expire() };
 }
 
+/** The event shows that the watch was open, so the cut cannot count as a refusal. */
+async function cutAfterEvent(timing: { steadyMs: number }) {
+  const here = await watching(timing);
+  here.watch.event('ADDED', object('web', '11'));
+  await here.observed;
+  void here.next();
+  here.watch.cut();
+  return here;
+}
+
 afterEach(() => mock.restoreAll());
 
 describe('a watch of a failing Kubernetes API', () => {
@@ -193,21 +203,13 @@ describe('a watch of a failing Kubernetes API', () => {
   });
 
   it('reports the cut of a young watch, because its pauses grow', async () => {
-    const here = await watching({ steadyMs: 60_000 });
-    here.watch.event('ADDED', object('web', '11'));
-    await here.observed;
-    void here.next();
-    here.watch.cut();
+    const here = await cutAfterEvent({ steadyMs: 60_000 });
     await here.api.next();
     assert.match(here.troubles[0] ?? '', /was cut/);
   });
 
   it('reports a server that is gone after it has cut the watch', async () => {
-    const here = await watching({ steadyMs: 0 });
-    here.watch.event('ADDED', object('web', '11'));
-    await here.observed;
-    void here.next();
-    here.watch.cut();
+    const here = await cutAfterEvent({ steadyMs: 0 });
     (await here.api.next()).refuse(503, 'no backend');
     await here.api.next();
     assert.equal(here.troubles.length, 1);
