@@ -4,9 +4,10 @@ import type { Api } from './api.ts';
 import { eventually, MAX_WAIT_MS } from './wait.ts';
 
 const apiVersion = 'admissionregistration.k8s.io/v1';
-/** The name of the policy that shows the loading, and of its binding. It limits nothing else. */
+/** The name of the policies that show the loading, and of the only objects that they refuse. */
 export const LOADING_POLICY = 'test-policies-are-loaded';
 const metadata = { name: LOADING_POLICY };
+const EGRESS_IPS = '/apis/k8s.ovn.org/v1/egressips';
 
 /** The `apiVersion` of MutatingAdmissionPolicy on this server, which is beta before 1.36. */
 export async function mutatingPolicyVersion(api: Api): Promise<string> {
@@ -16,13 +17,15 @@ export async function mutatingPolicyVersion(api: Api): Promise<string> {
 }
 
 /**
- * Resolves when all earlier changes of validating policies are in force. It changes a policy of its
- * own last, and waits until that one answers.
+ * Resolves when all earlier changes of admission policies are in force. It changes policies of its
+ * own last, and waits until those answer.
  */
 export async function untilPoliciesApply(api: Api): Promise<void> {
+  await Promise.all([untilValidatingApply(api), untilMutatingApply(api)]);
+}
+
+async function untilValidatingApply(api: Api): Promise<void> {
   const message = randomUUID();
-  const rule = { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'] };
-  const resourceRules = [{ ...rule, resources: ['podtemplates'], resourceNames: [metadata.name] }];
   await api.apply({
     apiVersion,
     kind: 'ValidatingAdmissionPolicyBinding',
@@ -33,13 +36,58 @@ export async function untilPoliciesApply(api: Api): Promise<void> {
     apiVersion,
     kind: 'ValidatingAdmissionPolicy',
     metadata,
-    spec: { matchConstraints: { resourceRules }, validations: [{ expression: 'false', message }] },
+    spec: {
+      matchConstraints: creationOf('', 'podtemplates'),
+      validations: [{ expression: 'false', message }],
+    },
   });
   const trial = { metadata, template: { spec: { containers: [{ name: 'a', image: 'a' }] } } };
-  const path = '/api/v1/namespaces/default/podtemplates?dryRun=All';
-  const waiting = { withinMs: MAX_WAIT_MS, everyMs: 50 };
+  await untilRefused(api, '/api/v1/namespaces/default/podtemplates', trial, message);
+}
+
+/**
+ * A mutating policy also needs the schema of its kind, for which the server looks every 5 s. Until
+ * then it refuses the write. So the trial is an EgressIP, the only kind that the chart mutates.
+ */
+async function untilMutatingApply(api: Api): Promise<void> {
+  const version = await mutatingPolicyVersion(api);
+  const bindings = await api.call('GET', `/apis/${version}/mutatingadmissionpolicybindings`);
+  // A server without a binding is spared the wait. Ours stays, so that a removal is awaited too.
+  if (bindings.status === 404 || bindings.body.items?.length === 0) return;
+  if ((await api.call('GET', `${EGRESS_IPS}?limit=1`)).status === 404) return;
+  const missingField = randomUUID();
+  const expression = `[JSONPatch{op: 'remove', path: '/${missingField}'}]`;
+  await api.apply({
+    apiVersion: version,
+    kind: 'MutatingAdmissionPolicyBinding',
+    metadata,
+    spec: { policyName: metadata.name },
+  });
+  await api.apply({
+    apiVersion: version,
+    kind: 'MutatingAdmissionPolicy',
+    metadata,
+    spec: {
+      matchConstraints: creationOf('k8s.ovn.org', 'egressips'),
+      reinvocationPolicy: 'Never',
+      mutations: [{ patchType: 'JSONPatch', jsonPatch: { expression } }],
+    },
+  });
+  const trial = { apiVersion: 'k8s.ovn.org/v1', kind: 'EgressIP', metadata };
+  await untilRefused(api, EGRESS_IPS, trial, missingField);
+}
+
+function creationOf(group: string, resource: string): object {
+  const rule = { apiGroups: [group], apiVersions: ['v1'], operations: ['CREATE'] };
+  return { resourceRules: [{ ...rule, resources: [resource], resourceNames: [metadata.name] }] };
+}
+
+async function untilRefused(api: Api, path: string, trial: object, text: string): Promise<void> {
+  let answer = '';
+  const waiting = { withinMs: MAX_WAIT_MS, everyMs: 50, detail: () => `: ${answer}` };
   await eventually('the admission policies are loaded', waiting, async () => {
-    const { body } = await api.call('POST', path, trial);
-    return String(body?.message).includes(message);
+    const { body } = await api.call('POST', `${path}?dryRun=All`, trial);
+    answer = String(body?.message);
+    return answer.includes(text);
   });
 }
