@@ -63,6 +63,8 @@ describe('BGP routing with the permissions of the chart', function () {
       ['frrconfigurations', 'clusteruserdefinednetworks', 'routeadvertisements'] as const
     ).flatMap((plural) => system.names(plural));
     assert.deepEqual(left, []);
+    // A report that outlasts its config would delay the drain of the next step by three minutes.
+    await system.until('the reports are gone', () => system.names('bgpsessionstates').length === 0);
   });
 
   it('removes its finalizers and ends a drain when it is uninstalled while it runs', async () => {
