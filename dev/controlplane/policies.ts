@@ -1,5 +1,6 @@
 /** Waits for the API server, which loads changed admission policies only once a second. */
 import { randomUUID } from 'node:crypto';
+import { egressIPs } from '../cluster/objects.ts';
 import type { Api } from './api.ts';
 import { eventually, MAX_WAIT_MS } from './wait.ts';
 
@@ -7,7 +8,6 @@ const apiVersion = 'admissionregistration.k8s.io/v1';
 /** The name of the policies that show the loading, and of the only objects that they refuse. */
 export const LOADING_POLICY = 'test-policies-are-loaded';
 const metadata = { name: LOADING_POLICY };
-const EGRESS_IPS = '/apis/k8s.ovn.org/v1/egressips';
 
 /** The `apiVersion` of MutatingAdmissionPolicy on this server, which is beta before 1.36. */
 export async function mutatingPolicyVersion(api: Api): Promise<string> {
@@ -54,7 +54,7 @@ async function untilMutatingApply(api: Api): Promise<void> {
   const bindings = await api.call('GET', `/apis/${version}/mutatingadmissionpolicybindings`);
   // A server without a binding is spared the wait. Ours stays, so that a removal is awaited too.
   if (bindings.status === 404 || bindings.body.items?.length === 0) return;
-  if ((await api.call('GET', `${EGRESS_IPS}?limit=1`)).status === 404) return;
+  if ((await api.call('GET', `${egressIPs}?limit=1`)).status === 404) return;
   const missingField = randomUUID();
   const expression = `[JSONPatch{op: 'remove', path: '/${missingField}'}]`;
   await api.apply({
@@ -74,7 +74,7 @@ async function untilMutatingApply(api: Api): Promise<void> {
     },
   });
   const trial = { apiVersion: 'k8s.ovn.org/v1', kind: 'EgressIP', metadata };
-  await untilRefused(api, EGRESS_IPS, trial, missingField);
+  await untilRefused(api, egressIPs, trial, missingField);
 }
 
 function creationOf(group: string, resource: string): object {
