@@ -125,6 +125,14 @@ describe('the rights for claims', function () {
 
 describe('the rights of the chart', function () {
   this.timeout(60_000);
+  for (const name of ['assist', 'pools'])
+    it(`let the watcher read the platform's timeout in ${name}, also without BGP`, async () => {
+      const rendered = await render({ 'config.SLUICE_TAKE_OVER': name, 'bgp.enabled': false });
+      const roles = rendered.of('ClusterRole') as (ApiObject & Role)[];
+      const watcher = roles.find(({ metadata }) => metadata.name === 'sluice-watcher');
+      assert.ok(watcher?.rules.some(({ resources }) => resources.includes('networks')));
+    });
+
   for (const name of wayNames)
     for (const mode of ['enforce', 'shadow'] as const)
       it(`are those of the way ${name} in the mode ${mode}`, async () => {
