@@ -107,3 +107,45 @@ describe('the all-clear, judged by the nodes,', () => {
         }
       }).timeout(TIMEOUT_MS + 30_000 * SEEDS);
 });
+
+describe('an address that moves to a node', () => {
+  let world: AgentsWorld;
+  let next: Agent;
+  afterEach(() => world.end());
+
+  /** Both other nodes have a list, because each hosts an address. */
+  async function move(isHung: boolean): Promise<void> {
+    world = new AgentsWorld(wayOf('confirmed'), RELEASE_NAMES.at(-1)!);
+    for (const number of [1, 2, 3]) world.egressIP(`e${number}`, [`10.0.1.${number}`]);
+    await world.pass(60);
+    const old = world.nodesOf('e1');
+    const others = world.agents.filter(({ name }) => name !== old);
+    if (isHung) for (const agent of others) agent.step = () => undefined;
+    world.drain(old);
+    await world.advance(100);
+    next = others.find(({ name }) => name === world.nodesOf('e1'))!;
+  }
+
+  async function codes(): Promise<readonly number[]> {
+    const { events, nowMs } = world;
+    const asked = await askAll(logOf(events), events, nowMs, 'e1', next.name);
+    const { status, json, why, whyNode, headline } = asked;
+    return [status.code, json.code, why.code, whyNode.code, Number(!headline.isWell)];
+  }
+
+  it('is a problem while that node does not take it up', async () => {
+    await move(true);
+    await world.pass(60);
+    assert.ok(!next.held.has('10.0.1.1'));
+    assert.deepEqual(await codes(), [1, 1, 1, 1, 1]);
+  });
+
+  it('is no problem at any time of an ordinary move', async () => {
+    await move(false);
+    for (let seconds = 0; seconds < 60; seconds += 4) {
+      assert.deepEqual(await codes(), [0, 0, 0, 0, 0]);
+      await world.pass(4);
+    }
+    assert.ok(next.held.has('10.0.1.1'));
+  });
+});
