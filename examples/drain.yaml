@@ -9,7 +9,7 @@
 # Before the maintenance of the node that has the address:
 #
 #   node=$(kubectl get egressip/shop-api -o jsonpath='{.status.items[*].node}')
-#   sluice drain "$node" --wait
+#   sluice drain "$node"
 #
 # After it, the node may host addresses again. Those that left do not come back by themselves:
 #
