@@ -7,6 +7,8 @@ import { join } from 'node:path';
 import { clusterPieces } from '../../cli/support-bundle/cluster.ts';
 import { redact, redactText } from '../../cli/support-bundle/redact.ts';
 import { type Piece, supportBundle } from '../../cli/support-bundle/support-bundle.ts';
+import { azureKey, placeText } from '../../core/events/clouds.ts';
+import { token } from '../../core/events/subject.ts';
 import { screenAt } from './stage.ts';
 
 const APP = 'app.kubernetes.io/';
@@ -111,6 +113,57 @@ describe('a support bundle', () => {
         ),
       ],
     );
+  });
+
+  it('has no value of an added variable, and nothing of other programs', async () => {
+    const env = [
+      { name: 'OTEL_EXPORTER_OTLP_HEADERS', value: 'x-honeycomb-team=hunter2' },
+      { name: 'https_proxy', value: 'me:hunter2@proxy:3128' },
+      { name: 'NATS_NKEY_SEED', value: 'hunter2' },
+      { name: 'SLUICE_PROBE_TIMEOUT', value: '7' },
+    ];
+    const own = { name: 'sluice-watcher', labels: { [`${APP}part-of`]: 'sluice' } };
+    const spec = { containers: [{ name: 'watcher', env }] };
+    const other = {
+      metadata: { name: 'sluice-exporter' },
+      spec: { containers: [{ name: 'exporter', args: ['--login', 'hunter2'] }] },
+      data: { 'exporter.ini': 'login hunter2' },
+    };
+    const data = Object.fromEntries(env.map(({ name, value }) => [name, value]));
+    const lists: Readonly<Record<string, readonly object[]>> = {
+      'sluice/deployments': [{ spec: { template: { metadata: own, spec } } }, other],
+      'sluice/statefulsets': [other],
+      'sluice/pods': [{ metadata: own, spec }, other],
+      'sluice/configmaps': [{ metadata: { name: 'sluice-config' }, data }, other],
+      'frr-k8s/pods': [other],
+    };
+    const get = async (path: string) => {
+      const [, items] = Object.entries(lists).find(([end]) => path.endsWith(end)) ?? [];
+      return { status: items ? 200 : 404, body: { items }, message: '', retryAfterMs: 0 };
+    };
+    const pieces = await clusterPieces({ get }, 'sluice', new AbortController().signal);
+    const objects = pieces.filter(({ name }) => name.startsWith('objects/'));
+    const text = (await Promise.all(objects.map(({ read }) => read()))).join();
+    assert.doesNotMatch(text, /hunter2|exporter/);
+    assert.equal(text.match(/OTEL_EXPORTER_OTLP_HEADERS/g)?.length, 3);
+    assert.equal(text.match(/SLUICE_PROBE_TIMEOUT\W+(value\W+)?7/g)?.length, 3);
+  });
+
+  it('has the subscription of Azure in none of its forms', () => {
+    const subscription = '0b1f6471-1bf0-4dda-aec3-cb9272f09590';
+    const key = azureKey({ subscription, resourceGroup: 'net', routeServer: 'rs' });
+    const spec = { azure: { subscriptionID: subscription.toUpperCase() } };
+    const forms = [
+      spec,
+      JSON.stringify(JSON.stringify(spec)),
+      key,
+      token(key),
+      placeText(key),
+      `azure:///subscriptions/${subscription}/resourceGroups/net`,
+      encodeURIComponent(`/subscriptions/${subscription}`),
+      `The subscription '${subscription}' could not be found.`,
+    ];
+    assert.doesNotMatch(JSON.stringify(redact(forms)), /0b1f6471|cb9272f09590/i);
   });
 
   describe('asks for a log', () => {
