@@ -28,7 +28,16 @@ export type Query =
 /** The last stored message that has arrived. While it changes, the server sends other batches. */
 const busy = new WeakMap<Connection, Delivery>();
 
-/** Rejects with Unanswered if the batch is incomplete, there is no such stream, or on abort. */
+/** These releases take a stream's read lock twice for a batch. A write in between blocks both. */
+const DEADLOCKING = /^2\.12\.[01](?!\d)/;
+
+/** The server could deadlock a stream by the request, so it was not sent. */
+export class UnsafeRead extends Error {}
+
+/**
+ * Rejects with Unanswered if the batch is incomplete, there is no such stream, or on abort.
+ * Rejects with UnsafeRead if the server must not be asked.
+ */
 export function directGet(
   reading: Pick<StreamReading, 'connection' | 'stream' | 'onProgress'>,
   query: Query,
@@ -36,6 +45,9 @@ export function directGet(
   signal?: AbortSignal,
 ): Promise<Batch> {
   const { connection, stream, onProgress } = reading;
+  const version = connection.serverVersion?.() ?? '';
+  if ('batch' in query && DEADLOCKING.test(version))
+    return Promise.reject(new UnsafeRead(`this read can deadlock nats-server ${version}`));
   return new Promise((resolve, reject) => {
     const messages: Delivered[] = [];
     const attempts: Subscription[] = [];

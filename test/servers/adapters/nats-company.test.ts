@@ -149,6 +149,14 @@ describe("a company's NATS", () => {
     );
   });
 
+  it('keeps one copy on a single server, although the default is three', async () => {
+    await serve('');
+    const { logReplicas } = readConfig({});
+    await (await open({ replicas: logReplicas })).keepStreams();
+    assert.equal(logReplicas, 3);
+    assert.partialDeepStrictEqual(await configOf('SLUICE_HISTORY'), { num_replicas: 1 });
+  });
+
   it('changes the limits of the history only where they are chosen', async () => {
     await serve('');
     const limitsAfter = async (limits: Limits) => {
