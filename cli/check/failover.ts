@@ -4,6 +4,8 @@ import {
   ANNOUNCEMENTS,
   announcementFindings,
   egressIPOf,
+  FORWARDING,
+  forwardingFindings,
   hasIPv6,
   nodeWithLists,
   OWN_PODS,
@@ -14,9 +16,9 @@ import {
 import type { Labels } from '../../core/annotations.ts';
 import type { EgressIP, Node } from '../../core/events/fact.ts';
 import { property } from '../../core/json.ts';
-import { EGRESSIPS, NODES } from '../../core/kinds.ts';
+import { diagnosticKinds, EGRESSIPS, NODES, OPERATOR_NETWORKS } from '../../core/kinds.ts';
 import { pick, textsOf } from '../../core/kube-object.ts';
-import type { KubeAnswer } from '../../core/ports.ts';
+import type { KubeAnswer, KubeObject } from '../../core/ports.ts';
 import { type Config, ConfigError, readConfig } from '../../runtime/config/config.ts';
 import { labelOf, type Release } from '../shared/release.ts';
 import type { Get } from '../shared/release-settings.ts';
@@ -51,12 +53,14 @@ export async function failoverFindings(
     listAll(get, NODES, nodeWithLists),
   ]);
   const objects: Objects = { egressIPs, nodes };
-  // A cloud learns of a move through its API.
-  const announcements = platform.isCloud ? [] : checkAnnouncements(objects, answers);
-  if (release === undefined) return announcements;
+  // A cloud learns of a move through its API, and has no secondary host networks.
+  const ofNetworks = platform.isCloud
+    ? []
+    : [...checkAnnouncements(objects, answers), ...(await checkForwarding(get, objects))];
+  if (release === undefined) return ofNetworks;
   return [
     await checkOwnPods(get, objects, release),
-    ...announcements,
+    ...ofNetworks,
     ...(await checkPolicies(get, objects, release, env)),
   ];
 }
@@ -66,6 +70,20 @@ function checkAnnouncements({ egressIPs, nodes }: Objects, answers: Answers): re
   if (!egressIPs.items.some(hasIPv6)) return [];
   if (nodes.failure !== undefined) return [unread(ANNOUNCEMENTS, nodes.failure)];
   return announcementFindings(egressIPs.items, nodes.items, answers);
+}
+
+async function checkForwarding(get: Get, objects: Objects): Promise<readonly Finding[]> {
+  let failure: KubeAnswer | undefined;
+  const found = await forwardingFindings(objects.egressIPs.items, objects.nodes.items, async () => {
+    const [operator, states] = await Promise.all([
+      get(`${OPERATOR_NETWORKS}/cluster`),
+      listAll(get, diagnosticKinds.NodeNetworkState.collection, (state) => state),
+    ]);
+    failure = [200, 404].includes(operator.status) ? states.failure : operator;
+    const networks = operator.status === 200 ? [operator.body as KubeObject] : [];
+    return { networks, nodenetworkstates: states.items };
+  });
+  return found.length === 0 && failure !== undefined ? [unread(FORWARDING, failure)] : found;
 }
 
 const labelsOf = (object: unknown): Labels => textsOf(property(object, 'metadata', 'labels'));

@@ -48,8 +48,8 @@ export function installFinding(
 }
 
 const SMALL_GIVES_UP =
-  'when the node of Sluice dies, the history is lost, and for up to three minutes only ' +
-  'OVN-Kubernetes fails over (docs/install/sizing.md)';
+  'when the node of Sluice dies or is drained, the history is lost; after its death, only ' +
+  'OVN-Kubernetes fails over for up to three minutes (docs/install/sizing.md)';
 
 /** The small size needs the built-in controller as its fallback. */
 export function sizeFindings(platform: Platform): readonly Finding[] {

@@ -1,10 +1,11 @@
 /** `sluice check`: what slows a failover. */
 import assert from 'node:assert/strict';
-import { ANNOUNCEMENTS, OWN_PODS, PROBE_POLICIES } from '../../analysis/failover.ts';
+import { ANNOUNCEMENTS, FORWARDING, OWN_PODS, PROBE_POLICIES } from '../../analysis/failover.ts';
 import { failoverFindings } from '../../cli/check/failover.ts';
 import {
   BRIDGE_EGRESS_IPS,
   EGRESS_ASSIGNABLE,
+  HOST_CIDRS,
   type Labels,
   NODE_SUBNETS,
   PRIMARY_IFADDR,
@@ -20,6 +21,7 @@ interface Case {
   readonly nodes?: readonly object[];
   readonly policies?: readonly object[];
   readonly segmentation?: string;
+  readonly ipForwarding?: string;
   readonly env?: Labels;
   readonly way?: WayName;
   readonly isCloud?: boolean;
@@ -62,6 +64,10 @@ const egressIP = (spec: object, items: readonly object[] = []): object => ({
 function serve(given: Case, path: string): KubeAnswer {
   if (given.forbidden?.test(path)) return answer(undefined, 403);
   if (path === '/api/v1/namespaces/ops') return answer({ metadata: { labels: { [NAME]: 'ops' } } });
+  const gatewayConfig = { ipForwarding: given.ipForwarding };
+  const spec = { defaultNetwork: { ovnKubernetesConfig: { gatewayConfig } } };
+  if (path.endsWith('/networks/cluster')) return answer({ metadata: { name: 'cluster' }, spec });
+  if (path.includes('/nodenetworkstates')) return answer(undefined, 404);
   const lists: Readonly<Record<string, readonly object[]>> = {
     [EGRESSIPS]: given.egressIPs ?? [],
     [NODES]: given.nodes ?? [node(1)],
@@ -244,4 +250,16 @@ describeCheck(PROBE_POLICIES, {
   'is left out without probes': [{ policies: [onlyHosts], env: { SLUICE_PROBES: 'off' } }, /^$/],
   'needs valid settings': [{ env: { SLUICE_PROBE_PORT: 'x' } }, /^unknown: .*SLUICE_PROBE_PORT/s],
   'needs the policies': [{ forbidden: /networkpolicies/ }, /^unknown: status 403/],
+});
+
+const onSecondary: Case = {
+  nodes: [node(1, assignable, { [HOST_CIDRS]: '["192.0.2.1/24", "172.20.0.2/24"]' })],
+  egressIPs: [egressIP({ egressIPs: ['172.20.0.50'] }, [{ egressIP: '172.20.0.50', node: 'w1' }])],
+};
+
+describeCheck(FORWARDING, {
+  'warns where OpenShift restricts it': [onSecondary, /^warning: 172.20.0.50 .* w1, .*Global/],
+  'is silent where it is on': [{ ...onSecondary, ipForwarding: 'Global' }, /^$/],
+  'is unknown without the right': [{ ...onSecondary, forbidden: /networks\// }, /^unknown/],
+  'needs no right without a secondary network': [{ forbidden: /networks\// }, /^$/],
 });

@@ -40,6 +40,10 @@ rules:
     resources: [networks]
     resourceNames: [cluster]
     verbs: [get]
+  # Whether a node forwards the packets of a secondary host network.
+  - apiGroups: [nmstate.io]
+    resources: [nodenetworkstates]
+    verbs: [list]
   {{- if include "sluice.hasClaims" . }}
   # Whether a range contains addresses of Services or of MetalLB.
   - apiGroups: [sluice.dev]
