@@ -2,6 +2,7 @@
 export interface BuiltInProblem {
   readonly reason:
     | 'ManagerDown'
+    | 'NotHandedBack'
     | 'DuplicateMark'
     | 'InvalidMark'
     | 'MissingMark'

@@ -51,6 +51,7 @@ export function builtInProblems(snapshot: Snapshot, nowMs: number): readonly Bui
   const missing = webhook === undefined ? missingMarks : missingMarksWithWebhook;
   return [
     ...(isDown ? [managerProblem(report.builtIn === 'off')] : []),
+    ...handBackProblems(snapshot),
     ...webhookProblems(webhook, nowMs),
     ...duplicateMarks(all),
     ...(expectsMarks(snapshot) ? [...invalidMarks(all), ...missing(all, untilMs)] : []),
@@ -62,6 +63,17 @@ function managerProblem(isOff: boolean): BuiltInProblem {
   const detail = `the cluster manager of OVN-Kubernetes ${what}`;
   const advice = isOff ? 'switch that controller on' : MANAGER_REMEDY;
   return { reason: 'ManagerDown', state: 'problem', egressIPs: [], detail, advice };
+}
+
+/** Pools has ended, as by a sync or a rollback, and the cluster manager has not started since. */
+export function handBackProblems(snapshot: Snapshot): readonly BuiltInProblem[] {
+  if (reportIn(snapshot)?.poolsLeaderMs === undefined) return [];
+  if (failoverIn(snapshot) === 'sluice') return [];
+  const detail = 'pools has ended without a hand-back, so its addresses do not fail over';
+  const advice =
+    'return to pools, or label the nodes and restart the cluster manager ' +
+    '(docs/install/uninstall.md#handing-back-from-pools)';
+  return [{ reason: 'NotHandedBack', state: 'problem', egressIPs: [], detail, advice }];
 }
 
 const markText = ({ annotations }: EgressIP): string | undefined => annotations[EGRESSIP_MARK];

@@ -1,6 +1,6 @@
 /** Addresses whose status is as decided, although the cloud or the node speaks against it. */
 import { count } from '../../core/sentences.ts';
-import { ineligibleHostsOf } from '../../services/assigner/headroom/standing.ts';
+import { ineligibleHostsOf, outsidePoolOf } from '../../services/assigner/headroom/standing.ts';
 import { addressStatuses, isOnlyAgainstCloud } from '../account.ts';
 import type { Snapshot } from '../snapshot.ts';
 import type { Kind, Problem } from './problem.ts';
@@ -19,6 +19,14 @@ const INELIGIBLE: Kind = {
   headline: (number) => `${count(number, 'address', 'addresses')} on an ineligible node`,
 };
 
+/** It is no problem, because people annotate their EgressIPs before they change to pools. */
+const OUTSIDE_POOL: Kind = {
+  reason: 'OutsidePool',
+  severity: 'warning',
+  topic: 'ASSIST',
+  headline: (number) => `${count(number, 'address', 'addresses')} outside the annotated pool`,
+};
+
 export const cloudProblems = (snapshot: Snapshot): readonly Problem[] =>
   [...snapshot.assigner.egressIPs.values()].flatMap(({ name, observed }) =>
     [...(observed === undefined ? [] : addressStatuses(snapshot, name))]
@@ -33,6 +41,18 @@ export const cloudProblems = (snapshot: Snapshot): readonly Problem[] =>
         sharedCause: cloudFault,
         remedy: 'read the log of cloud-network-config-controller',
       })),
+  );
+
+export const outsidePoolProblems = ({ assigner }: Snapshot): readonly Problem[] =>
+  [...assigner.egressIPs.values()].flatMap((egressIP) =>
+    outsidePoolOf(assigner, egressIP).map(({ address, because }) => ({
+      kind: OUTSIDE_POOL,
+      object: `egressip/${egressIP.name}`,
+      egressIPs: [egressIP.name],
+      address,
+      cause: `${address} of ${egressIP.name} is outside its pool: ${because}`,
+      remedy: 'change to pools, because assist cannot choose the node (docs/guide/pools.md)',
+    })),
   );
 
 export const ineligibleHostProblems = ({ assigner }: Snapshot): readonly Problem[] =>

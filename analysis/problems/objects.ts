@@ -54,6 +54,10 @@ const COMPONENT_FAULTS: Readonly<Record<string, { object: string; headline: stri
     object: 'component/cluster-manager',
     headline: 'the cluster manager of OVN-Kubernetes does not work',
   },
+  NotHandedBack: {
+    object: 'component/cluster-manager',
+    headline: 'no address fails over since pools has ended',
+  },
   WebhookDown: { object: 'component/webhook', headline: 'the webhook of pools does not work' },
   WebhookExpires: { object: 'component/webhook', headline: 'a certificate expires soon' },
 };
@@ -65,6 +69,7 @@ export const managerProblems = (snapshot: Snapshot, nowMs: number): readonly Pro
       severity: state,
       topic: 'BUILT-IN',
       headline: () => COMPONENT_FAULTS[reason]?.headline ?? 'marks are missing or wrong',
+      ...(reason === 'NotHandedBack' && { concernsAll: true as const }),
     },
     object: COMPONENT_FAULTS[reason]?.object ?? `egressip/${egressIPs[0]}`,
     egressIPs,

@@ -27,6 +27,11 @@ export interface WayReported {
   readonly builtIn: BuiltIn;
   /** Absent = the way has no webhook, or it was not probed yet. */
   readonly webhook?: WebhookHealth;
+  /**
+   * When the leading cluster manager took its Lease, if that leader has run beside pools. It then
+   * does not know where the addresses are.
+   */
+  readonly poolsLeaderMs?: number;
 }
 
 /** The webhook of pools, as the API server reaches it. */

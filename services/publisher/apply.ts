@@ -1,5 +1,6 @@
 /** Decisions say what is desired, facts what exists, outcomes what was written before a restart. */
 import type { StoredEvent } from '../../core/events/event.ts';
+import { recallReport } from './way/hand-back.ts';
 import { allKinds, routingKinds, type State, written } from './targets/kinds.ts';
 
 export function apply(state: State, stored: StoredEvent): void {
@@ -7,7 +8,7 @@ export function apply(state: State, stored: StoredEvent): void {
   const { event } = stored;
   // A later report may wait to be appended.
   if (event.kind === 'WayReported' && state.standing.found === undefined)
-    state.standing.reported = event;
+    recallReport(state.standing, event, stored.atMs);
   if (event.kind !== 'PlatformObserved') return;
   const isBgpOff = state.staysWithoutBgp || event.bgp === 'off';
   if (event.successor === state.successor && isBgpOff === state.isBgpOff) return;

@@ -74,9 +74,26 @@ describe('an uninstall where Sluice assigns', function () {
   it('is refused in pools while the publisher runs', async () => {
     await createAll(system.plane.api, [clusterManager('ovn-kubernetes')]);
     await run(`kubectl label node worker-1 ${assignable}=`);
-    assert.deepEqual((await refused()).match(/(?<=\* ).*/g), [
+    refusal = await refused();
+    assert.deepEqual(refusal.match(/(?<=\* ).*/g), [
       'sluice-publisher is not scaled to 0, so addresses would move',
     ]);
+    await run(advised('helm'));
+  });
+
+  for (const values of [{}, { way: 'assist' }, { way: 'pools', 'config.SLUICE_MODE': 'shadow' }])
+    it(`keeps pools in an upgrade with the values ${JSON.stringify(values)}`, async () => {
+      const { status, err } = await system.upgrade({ 'bgp.enabled': false, ...values });
+      assert.equal(status, 1);
+      assert.match(err, /would end the way pools .* add --reset-then-reuse-values/);
+      await run('kubectl get mutatingadmissionpolicy sluice-keeps-status');
+    });
+
+  it('leaves pools in an upgrade once the publisher is stopped', async () => {
+    await run('kubectl -n sluice scale deploy/sluice-publisher --replicas=0');
+    await install({ way: 'assist' });
+    await run('! kubectl get mutatingadmissionpolicy sluice-keeps-status');
+    await install({ way: 'pools' });
   });
 
   it('succeeds with the override that the refusal names', async () => {

@@ -172,6 +172,8 @@ describe('sluice check beside the built-in controller', () => {
     const nodes: Answer = ['/api/v1/nodes?limit=500', answer(200, { items })];
     assert.equal(statesIn({ way: wayOf('assist') }, builtIn, nodes), '');
     assert.equal(statesIn({ way: wayOf('never') }, builtIn, nodes), 'labels of nodes: problem');
+    const removed = { way: wayOf('assist'), publisher: '' };
+    assert.equal(statesIn(removed, builtIn, nodes), 'labels of nodes: problem');
   });
 });
 

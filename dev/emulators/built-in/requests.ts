@@ -28,6 +28,8 @@ export interface RequestPorts {
 export const isAccepted = ({ status }: KubeAnswer): boolean => status >= 200 && status < 300;
 
 export class Requests {
+  /** When this process took the Lease. */
+  #acquireTime: string | undefined;
   readonly #ports: RequestPorts;
   readonly #signal: AbortSignal;
   /** When the requests so far would be over without a burst. */
@@ -89,12 +91,14 @@ export class Requests {
 
   /** A process that is stopped gives it back, so that a standby need not wait until it lapses. */
   releaseLease(): Promise<void> {
+    this.#acquireTime = undefined;
     return this.renewLease('', 1);
   }
 
   async renewLease(holderIdentity = BUILT_IN_ACCOUNT, leaseDurationSeconds = 137): Promise<void> {
     const renewTime = microTime(this.#ports.clock.nowMs());
-    const spec = { holderIdentity, leaseDurationSeconds, renewTime };
+    const acquireTime = (this.#acquireTime ??= renewTime);
+    const spec = { holderIdentity, leaseDurationSeconds, acquireTime, renewTime };
     const { status } = await this.send('PATCH', BUILT_IN_LEASE, { spec });
     if (status === 404) await this.send('POST', LEASES, { metadata: { name: LEASE }, spec });
   }

@@ -1,5 +1,6 @@
 /** The one definition of an address that is fine, for the assigner and for commands (ADR 55). */
 import type { CloudPrivateIPConfig } from '../../../core/events/fact.ts';
+import { compile } from '../../../core/selector.ts';
 import { whyNotKept } from '../placement/release.ts';
 import type { EgressIPState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
@@ -59,6 +60,20 @@ interface IneligibleHost {
   readonly node: string;
   /** Half a sentence that begins with the node. */
   readonly because: string;
+}
+
+/** The built-in controller does not read the annotation that names the pool of an EgressIP. */
+export function outsidePoolOf(
+  state: State,
+  { observed, assignments }: EgressIPState,
+): readonly IneligibleHost[] {
+  if (!state.follows || observed?.selectorSource !== 'annotation') return [];
+  const pool = compile(observed.nodeSelector);
+  return [...assignments].flatMap(([address, { node }]) => {
+    const host = state.nodes.get(node);
+    if (host?.usable !== true || pool.matches(host.labels)) return [];
+    return { address, node, because: `${node} does not match ${pool.description}` };
+  });
 }
 
 /** The working nodes on which the built-in controller leaves addresses that they would not get. */

@@ -45,6 +45,8 @@ export class Standing {
   /** Undefined until all evidence has been read once. */
   found: Found | undefined;
   builtIn: BuiltIn = 'unknown';
+  /** As in `WayReported`. */
+  poolsLeaderMs: number | undefined;
 
   /** The way is pools, and the cluster has the configuration of its webhook. */
   hasWebhook = false;
@@ -70,4 +72,6 @@ export class Standing {
 
   /** The last report on the log. */
   reported: WayReported | undefined;
+  /** The time of the report that this run has found, if pools ran then without naming a leader. */
+  poolsReportedMs = 0;
 }

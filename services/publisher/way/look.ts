@@ -10,6 +10,7 @@ import { egressKinds, type State, written } from '../targets/kinds.ts';
 import { obstacleTo } from '../targets/claim/way.ts';
 import { reviewUnmarked } from '../targets/egressip/unmarked.ts';
 import { evidenceOf, needOf } from './evidence.ts';
+import { poolsLeaderOf } from './hand-back.ts';
 import { judge } from './pause.ts';
 import { reportWay } from './report.ts';
 import { observeWebhook, probeActions } from './webhook.ts';
@@ -78,6 +79,7 @@ export function finishLook(state: State, { answers, unsaved, atMs }: Looked): vo
   standing.awaitsEvidence = false;
   if (wasPaused !== (standing.pause !== undefined)) compareAgain(state);
   standing.builtIn = builtInOf(all, atMs);
+  standing.poolsLeaderMs = poolsLeaderOf(state, all);
   observeWebhook(standing, hasWebhook(all));
   reviewUnmarked(state);
   if (obstacle !== obstacleTo(state, true))
