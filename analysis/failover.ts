@@ -6,6 +6,6 @@ export {
   hasIPv6,
   nodeWithLists,
 } from './failover/announcements.ts';
-export { FORWARDING, forwardingFindings } from './failover/forwarding.ts';
+export { FORWARDING, forwardingFindings, needsForwarding } from './failover/forwarding.ts';
 export { OWN_PODS, ownPodsFinding } from './failover/own-pods.ts';
 export { PROBE_POLICIES, probePoliciesFinding } from './failover/probe-policies.ts';

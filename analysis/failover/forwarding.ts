@@ -8,31 +8,36 @@ import { onSecondaryNetworks, settingWarnings } from '../why/host-settings.ts';
 export const FORWARDING: string = 'IP forwarding';
 
 /** The objects that can show that forwarding is off. */
-export interface ForwardingSettings {
+interface ForwardingSettings {
   readonly networks: readonly KubeObject[];
   readonly nodenetworkstates: readonly KubeObject[];
 }
 
-/** `read` is called only if an address needs forwarding. */
-export async function forwardingFindings(
+function snapshotOf(
   egressIPs: readonly EgressIP[],
   nodes: readonly Node[],
-  read: () => Promise<ForwardingSettings>,
-): Promise<readonly Finding[]> {
-  const objects = new Map<string, readonly KubeObject[]>([['nodes', []]]);
+  settings?: ForwardingSettings,
+): Snapshot {
+  const objects = new Map(Object.entries({ nodes: [], ...settings }));
   const knowledge = { known: new Set(['nodes', 'egressips']), objects };
   const facts = [
     ...nodes.map((node): Fact => ({ kind: 'NodeObserved', node })),
     ...egressIPs.map((egressIP): Fact => ({ kind: 'EgressIPObserved', egressIP })),
   ];
   const events = facts.map((fact) => ({ ...supposed(fact), knowledge }));
-  const snapshot = new Snapshot({ excluded: undefined }, events);
-  if (onSecondaryNetworks(snapshot).length === 0) return [];
-  const { networks, nodenetworkstates } = await read();
-  objects.set('networks', networks).set('nodenetworkstates', nodenetworkstates);
-  const [first, ...others] = settingWarnings(snapshot).filter(
-    ({ reason }) => reason === 'ForwardingOff',
-  );
+  return new Snapshot({ excluded: undefined }, events);
+}
+
+export const needsForwarding = (egressIPs: readonly EgressIP[], nodes: readonly Node[]): boolean =>
+  onSecondaryNetworks(snapshotOf(egressIPs, nodes)).length > 0;
+
+export function forwardingFindings(
+  egressIPs: readonly EgressIP[],
+  nodes: readonly Node[],
+  settings: ForwardingSettings,
+): readonly Finding[] {
+  const warnings = settingWarnings(snapshotOf(egressIPs, nodes, settings));
+  const [first, ...others] = warnings.filter(({ reason }) => reason === 'ForwardingOff');
   if (first === undefined) return [];
   const more = others.length === 0 ? '' : `; sluice status --direct lists ${others.length} more`;
   return [warning(FORWARDING, first.message + more, first.advice)];

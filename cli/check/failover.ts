@@ -7,6 +7,7 @@ import {
   FORWARDING,
   forwardingFindings,
   hasIPv6,
+  needsForwarding,
   nodeWithLists,
   OWN_PODS,
   ownPodsFinding,
@@ -72,17 +73,19 @@ function checkAnnouncements({ egressIPs, nodes }: Objects, answers: Answers): re
   return announcementFindings(egressIPs.items, nodes.items, answers);
 }
 
-async function checkForwarding(get: Get, objects: Objects): Promise<readonly Finding[]> {
-  let failure: KubeAnswer | undefined;
-  const found = await forwardingFindings(objects.egressIPs.items, objects.nodes.items, async () => {
-    const [operator, states] = await Promise.all([
-      get(`${OPERATOR_NETWORKS}/cluster`),
-      listAll(get, diagnosticKinds.NodeNetworkState.collection, (state) => state),
-    ]);
-    failure = [200, 404].includes(operator.status) ? states.failure : operator;
-    const networks = operator.status === 200 ? [operator.body as KubeObject] : [];
-    return { networks, nodenetworkstates: states.items };
-  });
+async function checkForwarding(
+  get: Get,
+  { egressIPs, nodes }: Objects,
+): Promise<readonly Finding[]> {
+  if (!needsForwarding(egressIPs.items, nodes.items)) return [];
+  const [operator, states] = await Promise.all([
+    get(`${OPERATOR_NETWORKS}/cluster`),
+    listAll(get, diagnosticKinds.NodeNetworkState.collection, (state) => state),
+  ]);
+  const networks = operator.status === 200 ? [operator.body as KubeObject] : [];
+  const settings = { networks, nodenetworkstates: states.items };
+  const found = forwardingFindings(egressIPs.items, nodes.items, settings);
+  const failure = [200, 404].includes(operator.status) ? states.failure : operator;
   return found.length === 0 && failure !== undefined ? [unread(FORWARDING, failure)] : found;
 }
 
