@@ -31,6 +31,7 @@ const releases = [
   { commit: 'ff87891', version: '0.10.0', hasRecords: true },
   { commit: '9b9efd9', version: '0.11.0', hasRecords: true },
   { commit: '7e31c54', version: '0.12.0', hasRecords: true },
+  { commit: '7a0b666', version: '0.13.0', hasRecords: true },
 ] as const;
 
 const claimIn = (tenant: string, more = {}): ApiObject =>

@@ -23,10 +23,17 @@ const upgrades = [
   ['ff87891', '--reset-then-reuse-values'],
   ['9b9efd9', '--reset-then-reuse-values'],
   ['7e31c54', '--reset-then-reuse-values'],
+  ['7a0b666', '--reset-then-reuse-values'],
 ] as const;
 
 const eventsOf = async (cluster: Cluster): Promise<string[]> =>
   (await cluster.shell('sluice tail --since 1d --no-follow -o json')).trim().split('\n');
+
+const natsPodsOf = (cluster: Cluster): Promise<string> =>
+  cluster.shell(
+    'kubectl -n sluice get pods -l app.kubernetes.io/component=nats ' +
+      "-o jsonpath='{.items[*].metadata.uid}'",
+  );
 
 const phaseOf = (cluster: Cluster): Promise<string> =>
   cluster.shell("kubectl get cudnbgprouting prod -o jsonpath='{.status.phase}'");
@@ -54,8 +61,10 @@ for (const [commit, flag] of upgrades)
             before.some((line) => line.includes(`"${stream}"`)),
             `no event of ${stream}`,
           );
+        const natsPods = await natsPodsOf(cluster);
         await cluster.shell(commands);
         await scene.assertRecovers();
+        if (commit === upgrades.at(-1)?.[0]) assert.equal(await natsPodsOf(cluster), natsPods);
         const after = new Set(await eventsOf(cluster));
         assert.deepEqual(
           before.filter((line) => !after.has(line)),
