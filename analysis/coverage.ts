@@ -106,13 +106,13 @@ function partsIn<One extends Span>(one: One, spans: readonly Span[]): readonly O
   return spans.slice(first, end).flatMap((span) => within(one, span));
 }
 
-/** A binary search: `isReached` holds from some span on. */
-function firstIndex(spans: readonly Span[], isReached: (span: Span) => boolean): number {
-  let [low, high] = [0, spans.length];
+/** A binary search: `isReached` holds from some item on. */
+export function firstIndex<T>(items: readonly T[], isReached: (item: T) => boolean): number {
+  let [low, high] = [0, items.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    const span = spans[middle];
-    if (span === undefined || isReached(span)) high = middle;
+    const item = items[middle];
+    if (item === undefined || isReached(item)) high = middle;
     else low = middle + 1;
   }
   return low;
