@@ -51,6 +51,8 @@ export class ApiServer {
   compacted = 0;
   /** Nobody is answered before. */
   awayUntilMs = 0;
+  /** What it does with each request for now; undefined = it serves them. */
+  trouble: 'throttles' | 'stalls' | 'resets connections' | undefined;
   /** The watches and lists of the past show the cluster as it was at this version. */
   frozen: { readonly version: number; readonly untilMs: number } | undefined;
   /** What the services write there is refused. */

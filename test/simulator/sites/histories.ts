@@ -1,13 +1,16 @@
 /** What happens to a cluster with sites, by class of history. */
 import { type Draw, draw } from '../draw.ts';
 import type { Plan } from '../plan.ts';
-import type { Fault, TwinFault } from '../twins/faults.ts';
+import { apiTroubles, type Fault, type TwinFault } from '../twins/faults.ts';
 import { type Layout, type Machine, namesOf } from '../twins/layout.ts';
 import { CALM_MS, twinPlan } from '../twins/scenario.ts';
 import { layoutOf, shuffled } from './layouts.ts';
 
 /** The manager has its verdict by then. A cloud adds the time of its calls. */
 const AFTERMATH_MS: number = 20_000;
+
+/** In this share of the histories of each class, the API server has trouble too. */
+const TROUBLED_SHARE: number = 1 / 3;
 
 /** Each method that takes a time returns when its faults are over. */
 class History {
@@ -67,6 +70,18 @@ class History {
   reboot(node: string, atMs: number, offMs: number): number {
     const bootMs = this.random.between(5_000, 20_000);
     return this.add('node boots', node, this.add('node dies', node, atMs, offMs), bootMs);
+  }
+
+  /** One to three times, for a moment or for seconds, around the beginning or end of a fault. */
+  troubleApiServer(): void {
+    const { random } = this;
+    const times = this.faults.flatMap(({ fromMs, toMs }) => [fromMs, toMs]);
+    const moments = times.filter((ms) => ms > CALM_MS && ms < Infinity);
+    for (let count = random.between(1, 3); count > 0; count--) {
+      const fromMs = Math.max(CALM_MS, random.one(moments) + random.between(-1_000, 1_500));
+      const ms = random.between(100, random.one([500, 3_000, 8_000]));
+      this.add(`API server ${random.one(apiTroubles)}`, '', fromMs, ms);
+    }
   }
 
   /** The new node is like the model, but no part of the control plane. */
@@ -158,6 +173,7 @@ export const classOf = (seed: number): string => classes[seed % classes.length] 
 export function sitesOf(seed: number, way: Layout['way'] = 'assist'): Plan {
   const history = new History(draw(seed, 'sites'));
   plots[classOf(seed)]?.(history, CALM_MS + history.random.between(3_000, 8_000));
+  if (history.random.chance(TROUBLED_SHARE)) history.troubleApiServer();
   const { cloudCallMs: _, ...bareMetal } = history.layout;
   // Sluice refuses pools on a cloud.
   const layout = way === 'pools' ? bareMetal : history.layout;

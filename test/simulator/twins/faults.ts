@@ -32,13 +32,19 @@ export const effects = {
   'node is cordoned': [],
   'node does not exist': offline,
   'node joins': ['agent refuses', 'no traffic'],
+  'API server throttles': [],
+  'API server stalls': [],
+  'API server resets connections': [],
 } as const satisfies Record<string, readonly Effect[]>;
 
 export type TwinFault = keyof typeof effects;
 
+export const apiTroubles = ['throttles', 'stalls', 'resets connections'] as const;
+
 /** Its times count from the beginning of the run. */
 export interface Fault {
   readonly kind: TwinFault;
+  /** '' = the fault is one of the API server. */
   readonly node: string;
   /** This is the other end of a tunnel. */
   readonly peer?: string;

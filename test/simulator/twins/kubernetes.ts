@@ -4,6 +4,7 @@ import { BuiltIn } from '../built-in.ts';
 import type { Peer, Process } from '../processes.ts';
 import { BEGINNING_MS, type Simulation } from '../simulation.ts';
 import type { Fabric } from './fabric.ts';
+import { apiTroubles } from './faults.ts';
 import { annotationsOf, labelsOf, type Layout, type Machine } from './layout.ts';
 
 const NOT_READY_MS = 50_000;
@@ -51,10 +52,21 @@ export class Kubernetes {
   }
 
   tick(): void {
+    this.#troubleApiServer();
     for (const machine of this.#layout.machines) this.#keepNode(machine);
     if (this.#manager !== undefined) this.#runManager(this.#manager);
     for (const index of this.#sluiceNodes.keys()) this.#reschedule(index);
     for (const index of this.#replicas.keys()) this.#runReplica(index);
+  }
+
+  #troubleApiServer(): void {
+    const { server, processes } = this.#state;
+    const before = server.trouble;
+    server.trouble = apiTroubles.find((trouble) =>
+      this.#fabric.hasFault('', `API server ${trouble}`, this.#nowMs),
+    );
+    if (server.trouble === 'resets connections' && before !== server.trouble)
+      processes.cutWatches();
   }
 
   #unheardMs(node: string): number {
