@@ -153,6 +153,45 @@ describe('aws-sync on Azure', () => {
     assert.match(message(bench), /peers of worker-8: its endpoints are full \(16 peers each\)/);
   });
 
+  const observeRouter = (bench: AzureBench, number: number, ready: boolean): void => {
+    const fact = bench.node(number);
+    assert.equal(fact.kind, 'NodeObserved');
+    bench.observe({ ...fact, node: { ...fact.node, ready } });
+  };
+
+  it('connects the routers that are ready first, and then the others', async () => {
+    const bench = new AzureBench(0);
+    bench.azure.writeMs = 1_000;
+    for (let n = 1; n <= 8; n++) observeRouter(bench, n, n > 6);
+    await bench.run(5 * MINUTE);
+    // The first write has begun before the other routers were known.
+    assert.deepEqual(
+      bench.peerWrites
+        .slice(1, 3)
+        .join()
+        .match(/-\d(?= )/g)
+        ?.sort(),
+      ['-7', '-8'],
+    );
+    assert.equal(bench.connections.length, 8);
+  });
+
+  it('keeps the peers of routers that are not ready, and names them at the limit', async () => {
+    const bench = new AzureBench(0);
+    bench.azure.writeMs = 1_000;
+    for (let n = 1; n <= 16; n++) observeRouter(bench, n, true);
+    await bench.run(5 * MINUTE);
+    const { length } = bench.peerWrites;
+    for (const n of [3, 4]) observeRouter(bench, n, false);
+    observeRouter(bench, 17, true);
+    await bench.run(5 * MINUTE);
+    assert.equal(bench.peerWrites.length, length);
+    assert.match(
+      message(bench),
+      /worker-17: its endpoints are full .*not ready: worker-3, worker-4/,
+    );
+  });
+
   it('names the remedy if Azure has a lower limit', async () => {
     const bench = new AzureBench(2, true);
     bench.azure.mostPeers = 1;
