@@ -13,7 +13,7 @@ import { isFine, type Standing, standingOf } from '../services/assigner/headroom
 import type { EgressIPState } from '../services/assigner/state/entities.ts';
 import type { State } from '../services/assigner/state/state.ts';
 import type { Snapshot } from './snapshot.ts';
-import { addressesOf } from './why/address-state.ts';
+import { addressesOf, describeRelease } from './why/address-state.ts';
 
 export { isFine, isWritten } from '../services/assigner/headroom/standing.ts';
 
@@ -25,6 +25,8 @@ export interface AddressStatus extends Standing {
   readonly awaitsMark: boolean;
   /** Why the last write failed, or ''. */
   readonly failure: string;
+  /** The cloud has failed to release it from its former node: half a sentence; absent = it has not. */
+  readonly failedRelease?: string;
   /** When it is tried again, in milliseconds since 1970. */
   readonly retryAtMs: number;
   readonly decidedMs: number;
@@ -74,7 +76,8 @@ export function statusesOf(
     addressesOf(egressIP).map((address) => {
       const nodes = { decided: decided.get(address) ?? '', actual: actual.get(address) ?? '' };
       const standing = standingOf(assigner, address, nodes, knowsCloud);
-      return [address, { ...standing, ...common }];
+      const failedRelease = describeRelease(assigner, address, false);
+      return [address, { ...standing, ...common, ...(failedRelease && { failedRelease }) }];
     }),
   );
 }
@@ -94,6 +97,7 @@ export function unwrittenReason(status: AddressStatus, nowMs: number): string {
   const { shadow, failure, retryAtMs } = status;
   if (shadow) return 'Sluice is in shadow mode and writes nothing';
   if (status.isBuiltIn) return `${BUILT_IN} has not changed the status`;
+  if (failure === '' && status.failedRelease) return status.failedRelease;
   if (failure === '' && status.awaitsMark)
     return 'the EgressIP awaits its mark from the cluster manager';
   if (failure === '') return 'the status is not written yet';

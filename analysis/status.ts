@@ -163,7 +163,7 @@ export function addressReports(
 
 function whereStill(status: AddressStatus): string {
   if (status.actual !== '') return `still on ${status.actual}`;
-  return status.awaitsMark ? 'awaits its mark' : 'not in the status yet';
+  return status.awaitsMark ? 'awaits its mark' : (status.failedRelease ?? 'not in the status yet');
 }
 
 /** The addresses that a node hosts, each with its EgressIP. */

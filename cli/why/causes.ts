@@ -55,14 +55,17 @@ export function triggerOf(links: readonly Link[], previous: string): StoredEvent
   const direct = links
     .slice(1, end < 0 ? undefined : end)
     .flatMap(({ stored }) => (stored?.stream === 'watcher' ? stored : []));
-  const about = direct.filter((fact) => isAbout(fact, previous) && !isSideEffect(fact));
+  const about = direct.filter((fact) => isAbout(fact, previous) && mayDisplace(fact));
   return (
     about.find(({ event }) => takesNodeDown(event)) ?? about.at(-1) ?? direct.findLast(changesSpec)
   );
 }
 
-/** Probes end because the node is not ready, gone, or not selected. */
-const isSideEffect = ({ event }: StoredEvent): boolean => event.kind === 'ReachabilityForgotten';
+/** An answer takes no address from a node. Probes end because it is not ready, gone, or not selected. */
+function mayDisplace({ event }: StoredEvent): boolean {
+  if (event.kind === 'ReachabilityObserved') return !event.reachable || event.suspect === true;
+  return event.kind !== 'ReachabilityForgotten';
+}
 
 /** Whether the event is about this node or its probes. */
 export function isAbout({ event }: StoredEvent, node: string): boolean {

@@ -10,6 +10,8 @@ export interface LabelState {
   trouble: '' | NodeCondition | 'drained';
   /** The fact that last changed `trouble`, or has made the label due. */
   cause: Cause | undefined;
+  /** By address that may no longer stay on the node, the fact on the node that has made it so. */
+  displacedBy: ReadonlyMap<string, Cause> | undefined;
   /** When `trouble` last changed. */
   sinceMs: number;
   /** It has answered since its probes began. */
@@ -30,6 +32,7 @@ export interface LabelState {
 export const newLabelState = (): LabelState => ({
   trouble: '',
   cause: undefined,
+  displacedBy: undefined,
   sinceMs: 0,
   hasAnswered: false,
   recoveredMs: 0,
