@@ -25,7 +25,7 @@ export interface AddressStatus extends Standing {
   readonly awaitsMark: boolean;
   /** Why the last write failed, or ''. */
   readonly failure: string;
-  /** The cloud has failed to release it from its former node: half a sentence; absent = it has not. */
+  /** Half a sentence if the cloud has failed to release it from its former node. */
   readonly failedRelease?: string;
   /** When it is tried again, in milliseconds since 1970. */
   readonly retryAtMs: number;

@@ -7,7 +7,7 @@ export function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
   else list.push(item);
 }
 
-/** Returns the items from the first one that `isAtStart`, and before the first that `isAfterEnd`. */
+/** Returns the items from the first that `isAtStart`, and before the first that `isAfterEnd`. */
 export function sliceOfSorted<T>(
   items: readonly T[],
   isAtStart: (item: T) => boolean,

@@ -61,7 +61,7 @@ export function triggerOf(links: readonly Link[], previous: string): StoredEvent
   );
 }
 
-/** An answer takes no address from a node. Probes end because it is not ready, gone, or not selected. */
+/** An answer moves nothing. Probes end because the node is not ready, gone, or not selected. */
 function mayDisplace({ event }: StoredEvent): boolean {
   if (event.kind === 'ReachabilityObserved') return !event.reachable || event.suspect === true;
   return event.kind !== 'ReachabilityForgotten';

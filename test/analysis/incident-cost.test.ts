@@ -7,7 +7,7 @@ import { egressIP, node, probe, seen } from '../facts.ts';
 
 const addresses: readonly string[] = ['10.0.1.1', '10.0.1.2'];
 
-/** The node `a` fails once a minute for 40 s and is relabelled, and its addresses return each time. */
+/** The node `a` fails for 40 s of each minute and is relabelled. Its addresses always return. */
 function flapping(flaps: number): readonly StoredEvent[] {
   const events: StoredEvent[] = [];
   const add = (second: number, event: Fact): void => {
