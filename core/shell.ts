@@ -14,6 +14,11 @@ const LAST_COMMAND: RegExp = new RegExp(`(?<=${INTRODUCTION})${COMMAND}(?: && ${
 /** Returns the command with which the text ends, or ''. */
 export const lastCommandOf = (text: string): string => LAST_COMMAND.exec(text)?.[0] ?? '';
 
+/** The words of a command that a person must replace, such as `NODE`. No object has such a name. */
+export const placeholdersIn = (command: string): readonly string[] => [
+  ...new Set(command.replaceAll(/'[^']*'/g, '').match(/(?<=[ /])[A-Z]{3,}\d*(?= |$)/g)),
+];
+
 /** A full stop after a command would be copied with it. */
 export const withFullStop = (text: string): string => (lastCommandOf(text) ? text : `${text}.`);
 

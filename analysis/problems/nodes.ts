@@ -15,11 +15,16 @@ const kindOf = (reason: string, state: string, more: Partial<Kind> = {}): Kind =
   ...more,
 });
 
-const DOWN = kindOf('NodeDown', 'down', { disablesNode: true });
+const DOWN = kindOf('NodeDown', 'down', {
+  disablesNode: true,
+  remedy: 'repair or replace the node',
+});
 const UNUSABLE = kindOf('NodeUnusable', 'not usable', { disablesNode: true });
 const UNDECIDED = kindOf('NodeNotConfirmed', 'not confirmed', { disablesNode: true, passes: true });
 const CORDONED = kindOf('CordonedWithAddresses', 'cordoned with addresses');
-const DRAINING = kindOf('DrainNotFinished', 'not drained yet');
+const DRAINING = kindOf('DrainNotFinished', 'not drained yet', {
+  remedy: 'wait, or add a node that can take the addresses',
+});
 const HOST_SILENT = kindOf('HostSilent', 'slow to probe', { topic: 'PROBER' });
 const RELABELLED = kindOf('LabelSteered', 'out of service', { topic: 'ASSIST', passes: true });
 const LABEL_FAILS = kindOf('LabelFails', 'with the wrong label', {

@@ -18,6 +18,8 @@ export type Topic =
 export interface Kind {
   /** The text of a plan has the remedy too, because it names a value. */
   readonly showsRemedy?: boolean;
+  /** What to do about each of its kind. It is too plain for the text of `status`. */
+  readonly remedy?: string;
   /** One word in CamelCase, for programs. `tools/reference/reasons.ts` has its remedy. */
   readonly reason: string;
   readonly severity: Severity;

@@ -174,7 +174,7 @@ describe('a typo in routerNodeSelector', () => {
     assert.equal(code, 1);
     assert.match(
       text,
-      /^What to do: .*kubectl label node NODE1 bgp-router=true \S+=us-east-1a && /m,
+      /^What to do: .*kubectl label node worker-a bgp-router=true \S+=us-east-1a --overwrite && /m,
     );
   });
 
