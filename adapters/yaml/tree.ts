@@ -135,9 +135,8 @@ function offsetOf(event: Event | undefined): number {
 }
 
 /** `bareSeparators`: only a comment may follow `---` on its line, as for kubectl. */
-export function* treesOf(source: Source, bareSeparators: boolean): Generator<Tree> {
+export function* treesOf(source: Source, bareSeparators: boolean, work: Work): Generator<Tree> {
   const starts = source.starts();
-  const work = { left: MOST_REPARSED };
   for (const [index, start] of starts.entries()) {
     const text = source.text.slice(start, starts[index + 1]);
     if (bareSeparators && /^---[ \t]*[^#\s]/.test(text))
@@ -150,13 +149,20 @@ export function* treesOf(source: Source, bareSeparators: boolean): Generator<Tre
 
 /** Characters of one file that may be parsed again after a line was indented. */
 const MOST_REPARSED = 50_000_000;
+
+interface Work {
+  left: number;
+}
+
+export const newWork = (): Work => ({ left: MOST_REPARSED });
+
 const INDENT = ' '.repeat(16);
 
 /**
  * Inside brackets and quotes kubectl ignores indentation, where YAML 1.2 demands it. Such lines are
  * indented for the parser.
  */
-function parse(given: string, source: Source, start: number, work: { left: number }): Parsed {
+function parse(given: string, source: Source, start: number, work: Work): Parsed {
   const inserted: number[] = [];
   const positionOf = (offset: number): Position => {
     const undo = (at: number, line: number): number =>

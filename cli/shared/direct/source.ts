@@ -9,6 +9,7 @@ import { undefinedRequestIn } from '../../../core/undefined-request.ts';
 import { problemsOf } from '../files/validate.ts';
 import { EVENT_RESOURCE, placeOf, resourceOf, resources } from './layout.ts';
 import { parsePasted } from './pasted.ts';
+import { slimmed } from './slim.ts';
 
 /** Objects that were read from a cluster together. */
 export interface Part {
@@ -78,7 +79,7 @@ export class Source {
       return this.#addValue(part, listOf(value['items']), file, { apiVersion, kind });
     if (kind === 'Event') return this.#addEvent(part, value, file);
     const known = part.found.get(resource);
-    if (known !== undefined) this.#addObject(known, kind, value, file);
+    if (known !== undefined) this.#addObject(known, kind, slimmed(kind, value), file);
     else if (/^(?!(node|egressip)s?$)[a-z\d]+$/i.test(kind) && apiVersion !== '')
       this.otherKinds.add(cut(kind, 60));
     else if (Object.hasOwn(value, 'metadata'))
