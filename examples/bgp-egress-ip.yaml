@@ -13,9 +13,6 @@ apiVersion: networking.openshift.io/v1beta1
 kind: BGPCloudConfiguration
 metadata:
   name: cluster
-  annotations:
-    # On FRR 10.4 and 10.5, BFD is slow without a hold time.
-    sluice.dev/hold-time: 90s
 spec:
   platform: Manual
   # Do not select by egress-assignable: assist removes that label in a drain.

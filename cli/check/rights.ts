@@ -21,6 +21,7 @@ const bgpWatches: readonly Right[] = [
   ['watcher', 'watch', kinds.CUDNBgpRouting],
   ['watcher', 'watch', kinds.BGPRouting],
   ['watcher', 'watch', kinds.BGPSessionState],
+  ['watcher', 'watch', kinds.FRRNodeState],
   // Without these, the watcher would miss bgp-cloud-connector.
   ['watcher', 'watch', kindOf('apps/v1', 'deployments', '')],
   ['watcher', 'create', kindOf('authorization.k8s.io/v1', 'subjectaccessreviews', '')],

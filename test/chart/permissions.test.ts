@@ -35,6 +35,7 @@ const seen: readonly (readonly [group: string, resource: string, place?: Place])
   ['networking.openshift.io', 'bgproutings'],
   ['frrk8s.metallb.io', 'frrconfigurations', frr],
   ['frrk8s.metallb.io', 'bgpsessionstates', frr],
+  ['frrk8s.metallb.io', 'frrnodestates'],
 ];
 const writes = ['create', 'update', 'patch', 'delete', 'deletecollection'] as const;
 

@@ -171,8 +171,10 @@ spec:
                       maxLength: 12
                       description: >-
                         Without BFD, a neighbor keeps the routes of a dead node for this long. In
-                        whole seconds from 3s to 65535s, such as 9s. FRR offers 180s if it is not
-                        set. A change restarts the sessions.
+                        whole seconds from 3s to 65535s, such as 9s. The default for new sessions is
+                        30s, or 90s on AWS. Sessions that run without timers keep FRR's 180s, and so
+                        does a config with another connectTime than 10s. A change restarts the
+                        sessions.
                       x-kubernetes-validations:
                         - rule: >-
                             self.matches(r'^([0-9]+h)?([0-9]+m)?([0-9]+s)?$')

@@ -39,6 +39,8 @@ export function hasClosed(scene: Scene, node: string, left: Draft, nextSpec: str
   if (scene.isInFallback(node)) return true;
   const wait = `closed/${left.name}/${node}`;
   if (!scene.ready.has(node)) return times.isOver(wait, MAX_RELOAD_MS);
+  // Its old sessions end only when FRR takes a configuration again.
+  if (state.frrFailures.has(node) && scene.consent === 'none') return false;
   // `Reports` does not count a report that has outlasted this, so the rollout stops then.
   if (scene.reportsOf(node, left).length > 0) return times.isOver(wait, MAX_REPORT_DELAY_MS);
   return wasReported || times.isOver(wait, MAX_RELOAD_MS);

@@ -197,6 +197,13 @@ describe('the copies of a RouteAdvertisements', () => {
     finds(`fail by ${key}`, '1 FRRRefuses', text, {
       reports: [report(1), report(2, { [key]: 'failed: two ASNs' })],
     });
+  for (const [what, lastReloadResult, advice] of [
+    ['a syntax error', 'vtysh failed to process new configuration', /read lastReloadResult/],
+    ['a refused line', 'Lines To Add', /logs POD -c reloader/],
+  ] as const)
+    finds(`lead to the text of ${what}`, '1 FRRRefuses', advice, {
+      reports: [report(1), report(2, { lastReloadResult })],
+    });
   finds('are not running', '1 PrefixNotLoaded', /n2 lacks 10.128.2.0/, {
     reports: [report(1), report(2, { runningConfig: 'end' })],
   });

@@ -11,6 +11,7 @@ import type {
 import type { Event, StoredEvent } from '../../../core/events/event.ts';
 import type { Node } from '../../../core/events/fact.ts';
 import type { ObjectDecided } from '../../../core/routing/facts.ts';
+import type { Session } from '../../../dev/emulators/frrk8s/rules.ts';
 import type { MissedLabels } from '../../../dev/emulators/ovnk/missed-labels.ts';
 import { routerAnnotations } from '../../../dev/emulators/ovnk/objects.ts';
 import { bgp } from '../../../services/bgp/service.ts';
@@ -18,7 +19,7 @@ import type { State } from '../../../services/bgp/state/state.ts';
 import { Driver } from '../driver.ts';
 import { BenchPublisher } from './bench-publisher.ts';
 import { givenConfig, givenNamespace, givenNode, NOW_MS, zones3 } from './givens.ts';
-import { allSessions, updateOvnk } from './ovnk.ts';
+import { configuredSessions, updateOvnk } from './ovnk.ts';
 import { checkReason } from './operator-reasons.ts';
 
 const allKinds = [
@@ -50,6 +51,14 @@ export class BgpBench {
   /** The neighbors refuse a node with one of these ASNs. */
   readonly refusedAsns = new Set<number>();
   readonly sessions = new Map<string, string>();
+  /** These Secrets are in the namespace of frr-k8s. */
+  readonly secrets = new Map(Object.entries({ 'bgp-1': 'first', theirs: 'second' }));
+  /** Someone's raw configuration has a syntax error on these nodes. */
+  readonly mistypedNodes = new Set<string>();
+  /** By node, the sessions of its last reload. */
+  readonly loaded = new Map<string, readonly Session[]>();
+  /** By node, the field of its FRRNodeState that has an error. */
+  readonly #failures = new Map<string, string>();
   /** What the webhook of frr-k8s denied: each denial is a bug. */
   readonly denied: string[] = [];
   /** The latest decision on each object. */
@@ -280,6 +289,7 @@ export class BgpBench {
     const before = this.log.length;
     if (!this.publisherStopped) await this.#publisher.react();
     if (!this.ovnStopped) updateOvnk(this);
+    this.#reload();
     if (!this.reportsDelayed) this.#frr();
     return this.log.length > before;
   }
@@ -288,9 +298,30 @@ export class BgpBench {
     return !this.silentPeers.has(peer) && !this.refusedAsns.has(localAsn);
   }
 
+  #reload(): void {
+    const configured = configuredSessions(this);
+    for (const node of this.loaded.keys()) if (!configured.has(node)) this.loaded.delete(node);
+    for (const [node, sessions] of configured) {
+      if (sessions === undefined) this.#reportFailure(node, 'lastConversionResult');
+      else if (this.mistypedNodes.has(node)) this.#reportFailure(node, 'lastReloadResult');
+      else {
+        this.loaded.set(node, sessions);
+        this.#reportFailure(node, '');
+      }
+    }
+  }
+
+  #reportFailure(name: string, field: string): void {
+    if ((this.#failures.get(name) ?? '') === field || !this.readyPods.has(name)) return;
+    this.#failures.set(name, field);
+    const uid = `uid-state-${name}`;
+    if (field === '') this.observe({ kind: 'FrrFailureDeleted', name, uid });
+    else this.observe({ kind: 'FrrFailureObserved', frrFailure: { name, uid, field } });
+  }
+
   #frr(): void {
     const expected = new Map<string, string>();
-    for (const session of allSessions(this))
+    for (const session of [...this.loaded.values()].flat())
       expected.set(
         `${session.node}-${session.peer}`,
         this.works(session) ? 'Established' : 'Active',

@@ -176,16 +176,25 @@ export function refusalOf(simulation: BgpBench, name: string, spec: string) {
   return judge(candidate, configsIn(simulation), Object.fromEntries(nodes)).refusal;
 }
 
-/** These Secrets are in the namespace of frr-k8s. */
-const passwords = new Map(Object.entries({ 'bgp-1': 'first', theirs: 'second' }));
-
-/** The sessions of all nodes. */
+/** The sessions of all nodes. One that refuses its configuration has those of its last reload. */
 export function allSessions(simulation: BgpBench): readonly Session[] {
+  return [...configuredSessions(simulation)].flatMap(([node, sessions]) => {
+    const isRefused = sessions === undefined || simulation.mistypedNodes.has(node);
+    return isRefused ? (simulation.loaded.get(node) ?? []) : sessions;
+  });
+}
+
+/** What the objects give each node; undefined = frr-k8s cannot convert them. */
+export function configuredSessions(
+  simulation: BgpBench,
+): ReadonlyMap<string, readonly Session[] | undefined> {
   const configs = configsIn(simulation);
   // With hundreds of nodes, it matters that each selector is compiled once.
   const selectors = configs.map(({ spec }) => selectorOf(spec?.nodeSelector));
-  return nodesIn(simulation).flatMap(({ metadata: { name, labels = {} } }) => {
-    const own = configs.filter((_, index) => selectors[index]?.matches(labels));
-    return sessionsOf(name, labels, own, passwords) ?? [];
-  });
+  return new Map(
+    nodesIn(simulation).map(({ metadata: { name, labels = {} } }) => {
+      const own = configs.filter((_, index) => selectors[index]?.matches(labels));
+      return [name, sessionsOf(name, labels, own, simulation.secrets)];
+    }),
+  );
 }

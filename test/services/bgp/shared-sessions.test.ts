@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { status } from '../../../cli/status/status.ts';
 import { readFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { repository } from '../../../dev/controlplane/go-module.ts';
-import { ACCEPT_PREFIXES, BFD_PROFILE, PASSWORD_SECRET } from '../../../core/annotations.ts';
+import { ACCEPT_PREFIXES, BFD_PROFILE, PASSWORD_SECRET, ZONE } from '../../../core/annotations.ts';
 import { managedOf } from '../../../core/routing/managed-object.ts';
 import { why } from '../../../cli/why/why.ts';
 import { configOf } from '../../../services/watcher/objects/project-bgp.ts';
@@ -91,6 +91,42 @@ async function statusOf({ log, nowMs }: BgpBench) {
   await status(logOf(log), { ...ask, settings: { excluded: undefined } }, screen);
   return JSON.parse(screen.text());
 }
+
+describe('the manifests of a shared session', () => {
+  const assertShared = (cluster: BgpBench): void => {
+    assert.equal(nextHops(cluster), 'ab');
+    assert.deepEqual([...new Set(allSessions(cluster).map((one) => one.holdSeconds))], [180]);
+    assert.equal(cluster.configState().phase, 'Ready');
+  };
+
+  it('work if the other object comes second', async () => {
+    const cluster = await apply(twoNodes(), manifest());
+    await share(cluster, 'ab').pass(10 * MINUTE);
+    assertShared(cluster);
+  });
+
+  it('work if the nodes become routers last', async () => {
+    const cluster = share(twoNodes(), 'ab');
+    for (const node of ['worker-a', 'worker-b']) cluster.label(node, 'bgp_router');
+    await apply(cluster, manifest());
+    for (const node of ['worker-a', 'worker-b']) cluster.label(node, 'bgp_router', 'true');
+    await cluster.pass(10 * MINUTE);
+    assertShared(cluster);
+  });
+
+  it('work if only a later peer group shares a session', async () => {
+    const cluster = share(twoNodes().label('worker-b', ZONE, 'us-east-1b'), 'b');
+    const first = zone('a', '10.0.1.48');
+    await apply(cluster, manifest({ availabilityZones: [first] }));
+    await apply(cluster, manifest({ availabilityZones: [first, zone('b', PEER)] }));
+    assertShared(cluster);
+  });
+
+  it("work if the other object is first, and has Sluice's own connect time", async () => {
+    const cluster = share(twoNodes(), 'ab', { connectTime: '10s' });
+    assertShared(await apply(cluster, manifest({ connectTime: undefined })));
+  });
+});
 
 describe('a first config beside the object of someone else', () => {
   const withSecret = manifest({}, { ...NONE, [PASSWORD_SECRET]: 'bgp-1' });

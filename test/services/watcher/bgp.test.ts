@@ -1,7 +1,7 @@
 /** The facts of the watcher about BGP routing. */
 import assert from 'node:assert/strict';
 import type { Fact } from '../../../core/events/fact.ts';
-import { BGP_ROUTINGS, CLOUD_CONFIGURATIONS } from '../../../core/kinds.ts';
+import { BGP_ROUTINGS, CLOUD_CONFIGURATIONS, FRR_NODE_STATES } from '../../../core/kinds.ts';
 import { gone, listed, noProbes, notServed, put, Watched } from './bench.ts';
 import {
   ADVERTISEMENTS,
@@ -223,6 +223,29 @@ describe('the watcher, for objects of BGP routing,', () => {
     assert.deepEqual(ready, [false, false]);
     one.observe(put(FRR_PODS, podObject('bare', { labels: { component: 'webhook' } })));
     assert.equal(factOn(one, 'frrpod/bare')?.kind, 'FrrPodDeleted', 'it is no longer a daemon');
+  });
+
+  it('reports an FRR that takes no new configuration, without the text of its error', () => {
+    const state = (lastConversionResult: string, lastReloadResult: string) =>
+      object('n1', { status: { lastConversionResult, lastReloadResult } });
+    const one = watched().observe(listed(FRR_NODE_STATES, [state('', '')]));
+    const fieldAfter = (conversion: string, reload: string): string | undefined => {
+      const fact = factOn(
+        one.observe(put(FRR_NODE_STATES, state(conversion, reload))),
+        'frrfailure/n1',
+      );
+      return fact?.kind === 'FrrFailureObserved' ? fact.frrFailure.field : fact?.kind;
+    };
+    const syntaxError = 'vtysh failed to process new configuration: pasword hunter2';
+    assert.equal(fieldAfter('success', 'success'), undefined);
+    assert.equal(fieldAfter('success', 'Lines To Add: neighbor 10.9.9.9 shutdown'), undefined);
+    assert.equal(fieldAfter('failed: secret hunter2 not found', 'success'), 'lastConversionResult');
+    assert.equal(fieldAfter('success', syntaxError), 'lastReloadResult');
+    const before = one.written.length;
+    fieldAfter('success', `12:00:30 ${syntaxError}`);
+    assert.equal(one.written.length, before, 'another attempt writes no fact');
+    assert.equal(fieldAfter('success', 'success'), 'FrrFailureDeleted');
+    assert.doesNotMatch(JSON.stringify(one.written), /hunter2/);
   });
 
   it('reports namespaces with their network', () => {
