@@ -87,6 +87,10 @@ export const routingFaults = [
   'AWS peer deleted late',
 ] as const;
 
+/** FRR takes no new configuration on one node or on all, for at most `MAX_MISTYPED_MS`. */
+export const MISTYPED_RAW = 'raw line mistyped';
+export const MAX_MISTYPED_MS: number = 600_000;
+
 /** Somebody lets nothing through for a while: a change freeze, or a webhook that is down. */
 export const refusals = ['writes denied by a policy', 'webhook of all writes away'] as const;
 
@@ -106,7 +110,7 @@ export const partitions = [
 export type Partition = (typeof partitions)[number];
 type Constant = keyof typeof constantRates;
 export type Rate = keyof typeof rates | keyof typeof routingRates | Constant;
-export type RoutingFault = (typeof routingFaults)[number];
+export type RoutingFault = (typeof routingFaults)[number] | typeof MISTYPED_RAW;
 export type TimedFault =
   | (typeof timedFaults)[number]
   | (typeof refusals)[number]
@@ -123,6 +127,7 @@ export const faultKinds: readonly Fault[] = [
   ...refusals,
   NODE_LOSS,
   ...routingFaults,
+  MISTYPED_RAW,
 ];
 
 /** A rate in the mix of a seed. */

@@ -9,6 +9,7 @@ import {
   partitions,
   rates,
   refusals,
+  MISTYPED_RAW,
   routingFaults,
   routingRates,
   type Share,
@@ -168,6 +169,7 @@ export function planOf(seed: number, keep?: ReadonlySet<number>): Plan {
     ...nodeLossesOf(draw(seed, 'node losses'), chaosMs),
     ...(hasPartitions(seed) ? partitionsOf(draw(seed, 'partitions'), chaosMs) : []),
     ...rest,
+    ...(isRouted ? mistypedRawOf(draw(seed, 'raw lines'), chaosMs) : []),
     ...sequences.flatMap((sequence) => sequence.steps),
   ].sort(byTime);
   return only(keep, { seed, shape, shares, steps, chaosMs });
@@ -319,6 +321,9 @@ function routingSteps(draw: Draw, shape: Shape, chaosMs: number): readonly Step[
     steps.push(stepOf(draw, draw.one(kinds), chaosMs));
   return steps;
 }
+
+const mistypedRawOf = (draw: Draw, chaosMs: number): readonly Step[] =>
+  draw.chance(0.25) ? [stepOf(draw, MISTYPED_RAW, chaosMs)] : [];
 
 /** Sometimes several steps happen at almost the same time. */
 function stepOf(draw: Draw, kind: Step['kind'], chaosMs: number): Step {

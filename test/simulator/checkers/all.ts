@@ -28,7 +28,7 @@ import {
 import { neighborsKeepRoutes } from './neighbors.ts';
 import { otherClouds } from './other-clouds.ts';
 import { poolCheckers } from './pools.ts';
-import { pathsKeepReady, readyHasPaths } from './ready-paths.ts';
+import { pathsKeepReady, readyHasPaths, readyIsLoaded } from './ready-paths.ts';
 import { rolloutEnds, transientsEnd } from './rollouts.ts';
 import { claims, finalizer, routed, routingOnlyOurs } from './routing.ts';
 import { sometimesChecker } from './sometimes.ts';
@@ -96,6 +96,7 @@ const rolloutCheckers = (): readonly Checker[] => [
   lastPath(),
   neighborsKeepRoutes(),
   readyHasPaths(),
+  readyIsLoaded(),
   pathsKeepReady(),
   ...transientsEnd(),
   rolloutEnds(),

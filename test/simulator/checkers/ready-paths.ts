@@ -6,6 +6,7 @@ import { NODE_SUBNETS } from '../../../core/annotations.ts';
 import { BGP_ROUTINGS, NODES, ROUTINGS } from '../../../core/kinds.ts';
 import { POLL_MS } from '../../../dev/emulators/frrk8s/speaker.ts';
 import type { Checker } from '../checker.ts';
+import { MISTYPED_RAW } from '../faults.ts';
 import { LAYER3_NETWORK } from '../rollouts/administrator.ts';
 import { outagesMs } from '../rollouts/steps.ts';
 import {
@@ -68,6 +69,26 @@ export function readyHasPaths(): Checker {
       const lacking = promised.filter((prefix) => nextHopsOf(state, prefix).size === 0);
       for (const prefix of known(state, lacking, outageEndMs(state)))
         state.fail(name, `${prefix} has no route, but its routing is Ready`);
+    },
+  };
+}
+
+/** No outage of FRR's reloads excuses this, because Sluice can see it. */
+export function readyIsLoaded(): Checker {
+  const name = 'anytime-ready-is-loaded';
+  const known = lasting();
+  let wasRouted = false;
+  return {
+    name,
+    onSessions: (state) => {
+      wasRouted ||= nextHopsOf(state).size > 0;
+      const mistyped = [...(state.external?.frr.mistyped ?? [])];
+      if (wasRouted || mistyped.length === 0) return;
+      const isReady = phaseOf(state, ROUTINGS, 'blue') === 'Ready';
+      const isDisturbed = stepsSoFar(state).some(({ kind }) => kind !== MISTYPED_RAW);
+      if (!isReady) state.sometimes('a routing waited for a reload');
+      if (known(state, isReady && !isDisturbed ? ['blue'] : [], 0).length > 0)
+        state.fail(name, 'no router has loaded the network, but its routing is Ready');
     },
   };
 }

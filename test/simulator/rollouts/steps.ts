@@ -1,6 +1,7 @@
 /** The plan of a seed in which a routed network is edited and maintained. */
-import type { Draw } from '../draw.ts';
-import { constantShares } from '../faults.ts';
+import { MAX_RELOAD_MS } from '../../../core/rollout.ts';
+import { type Draw, draw as drawFor } from '../draw.ts';
+import { constantShares, MAX_MISTYPED_MS, MISTYPED_RAW } from '../faults.ts';
 import { nodeNames } from '../objects.ts';
 import type { Plan, Shape, Step } from '../plan.ts';
 import { BIRD, OPENBGPD, type Waits } from '../routing/damping.ts';
@@ -42,7 +43,10 @@ export const outagesMs: ReadonlyMap<Step['kind'], number> = new Map([
   ['process paused', 135_000],
   ['watcher silent', 315_000],
   ['OVN-Kubernetes asleep', 120_000],
+  [MISTYPED_RAW, MAX_MISTYPED_MS + MAX_RELOAD_MS],
 ]);
+
+const usualOutages = [...outagesMs.keys()].filter((kind) => kind !== MISTYPED_RAW);
 
 /** The network has all its routes by then, and frr-k8s has reported the sessions. */
 const START_MS = { named: 200_000, aws: 420_000, azure: 600_000, gcp: 420_000 } as const;
@@ -70,6 +74,14 @@ function waitsOf(draw: Draw): Readonly<Record<string, Waits>> {
 /** Steps come in the same moment, within a reload, within a poll, and after everything. */
 const pauseMs = (draw: Draw): number =>
   draw.between(0, draw.one([2_000, 20_000, 120_000, 400_000]));
+
+/** The line comes before the first routes, or shortly before one of the steps. */
+function mistypedRawBefore(steps: readonly Step[], draw: Draw): readonly Step[] {
+  if (!draw.chance(0.2)) return [];
+  const nextMs = draw.one([0, ...steps.map(({ afterMs }) => afterMs)]);
+  const afterMs = Math.max(0, nextMs - draw.between(0, 60_000));
+  return [{ kind: MISTYPED_RAW, afterMs, seed: draw.between(1, 2 ** 31 - 1) }];
+}
 
 export function rolloutsOf(seed: number, usual: Shape, draw: Draw): Plan {
   const routing = routingOf(seed);
@@ -103,7 +115,8 @@ export function rolloutsOf(seed: number, usual: Shape, draw: Draw): Plan {
   if (draw.chance(0.15)) add('sessions restored', add('sessions cut', anyMs()) + 300_000);
   if (routing === 'aws' && draw.chance(0.15)) add('other cluster grows', anyMs());
   for (let faults = draw.one([0, 0, 1, 3]); faults > 0; faults--)
-    add(draw.one([...outagesMs.keys()]), anyMs());
+    add(draw.one(usualOutages), anyMs());
+  steps.push(...mistypedRawBefore(steps, drawFor(seed, 'raw lines')));
   steps.sort((a, b) => a.afterMs - b.afterMs);
   const routers = routersOf(draw);
   const shape: Shape = {

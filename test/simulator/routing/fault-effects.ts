@@ -1,9 +1,9 @@
 /** The effects of faults in BGP routing and AWS that happen at a certain time. */
 import type { JsonObject } from '../../../core/json.ts';
-import { ADVERTISEMENTS, CUDNS, FRR_CONFIGURATIONS, FRR_PODS } from '../../../core/kinds.ts';
+import { ADVERTISEMENTS, CUDNS, FRR_CONFIGURATIONS, FRR_PODS, NODES } from '../../../core/kinds.ts';
 import type { KubeObject } from '../../../core/ports.ts';
 import type { Draw } from '../draw.ts';
-import type { RoutingFault } from '../faults.ts';
+import { MAX_MISTYPED_MS, type RoutingFault } from '../faults.ts';
 import { nodeNames } from '../objects.ts';
 import type { Simulation } from '../simulation.ts';
 import { frrPod, neighborsOf, OWN_LABEL, podName, zoneLetters } from './objects.ts';
@@ -98,6 +98,16 @@ const strikes: Readonly<Record<RoutingFault, Strike>> = {
     set(false);
     const shown = forAWhile(state, draw, () => set(true));
     return `${node} for ${shown}`;
+  },
+  'raw line mistyped': (state, simulation, draw) => {
+    const { mistyped } = simulation.frr;
+    const all = state.server.list(NODES).map(({ metadata }) => metadata.name);
+    if (all.length === 0) return '';
+    const nodes = draw.chance(0.5) ? all : [draw.one(all)];
+    for (const node of nodes) mistyped.add(node);
+    simulation.stir();
+    const repair = (): void => (mistyped.clear(), simulation.stir());
+    return `${nodes.join()} for ${forAWhile(state, draw, repair, MAX_MISTYPED_MS / 1_000)}`;
   },
   'object changed by somebody': (state, _field, draw) =>
     meddle(state, draw, (object) => {
