@@ -125,16 +125,16 @@ export interface SwitchedOff {
 
 /**
  * A node that is switched off, on the loopback: a stopped process whose accept queue is full, so
- * that the kernel drops every further SYN to this port of 127.0.0.1.
+ * that the kernel drops every further SYN to this port of that address.
  */
-export async function switchOff(): Promise<SwitchedOff> {
+export async function switchOff(host: string = '127.0.0.1'): Promise<SwitchedOff> {
   const script = `const s = require('node:net').createServer();
-    s.listen({ port: 0, host: '127.0.0.1', backlog: 1 }, () => console.log(s.address().port));`;
+    s.listen({ port: 0, host: '${host}', backlog: 1 }, () => console.log(s.address().port));`;
   const child = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });
   const [line] = (await once(child.stdout, 'data')) as [Buffer];
   child.kill('SIGSTOP');
   const port = Number(line);
-  const fill = (): Socket => connect(port, '127.0.0.1').on('error', () => undefined);
+  const fill = (): Socket => connect(port, host).on('error', () => undefined);
   const queue = [fill(), fill()];
   await Promise.all(queue.map((socket) => once(socket, 'connect')));
   return {

@@ -23,7 +23,7 @@ import { benchSites } from './sites.ts';
 import { benchSizing } from './sizing.ts';
 import { benchLongLog, benchStatus } from './status.ts';
 import { benchUi } from './ui.ts';
-import { benchWatcher } from './watcher.ts';
+import { benchSilentNodes, benchWatcher } from './watcher.ts';
 import { benchWebhook } from './webhook.ts';
 import { benchYear } from './year.ts';
 
@@ -34,6 +34,7 @@ export const parts: Readonly<Record<string, Part>> = {
   'one-egressip': computing(benchOneEgressIP),
   probes: computing(benchProbes),
   watcher: benchWatcher,
+  'silent-nodes': benchSilentNodes,
   aws: benchAws,
   'clouds-azure': () => benchCloud('azure'),
   'clouds-gcp': () => benchCloud('gcp'),

@@ -128,6 +128,9 @@ describe('managed clusters', () => {
         await world.advance(60_000);
         for (const target of [undefined, 'node/new', 'shop'])
           assert.match(await ask(target), new RegExp(`new .*${words}.*gets no egress label`));
+        world.delete(`${NODES}/old`);
+        await world.advance(30_000);
+        assert.match(await ask('shop'), /See: sluice why node\/new/);
       });
 
     it('is not confused with Windows workers, other nodes, or new nodes that work', async () => {

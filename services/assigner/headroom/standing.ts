@@ -1,6 +1,7 @@
 /** The one definition of an address that is fine, for the assigner and for commands (ADR 55). */
 import type { CloudPrivateIPConfig } from '../../../core/events/fact.ts';
 import { compile } from '../../../core/selector.ts';
+import { AWAITS_CONTROL_PLANE } from '../placement/node-condition.ts';
 import { whyNotKept } from '../placement/release.ts';
 import type { EgressIPState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
@@ -24,7 +25,8 @@ export function standingOf(
   { decided, actual }: Pick<Standing, 'decided' | 'actual'>,
   knowsCloud: boolean = true,
 ): Standing {
-  const down = whyDown(state, actual);
+  const isOverdue = state.nodes.get(actual)?.awaitsControlPlane === true;
+  const down = whyDown(state, actual) || (isOverdue ? AWAITS_CONTROL_PLANE : '');
   const config = state.cloudConfigs.get(address);
   const isKnown = config !== undefined || (knowsCloud && state.cloudSynced);
   const cloudFault = state.cloud && actual !== '' && isKnown ? cloudFaultOf(config, actual) : '';

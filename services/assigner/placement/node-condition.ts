@@ -23,6 +23,10 @@ export function conditionOf(node: ObservedNode): NodeCondition {
   return node.suspect ? 'not answering' : 'available';
 }
 
+/** Follows the name of a node whose verdict is overdue. */
+export const AWAITS_CONTROL_PLANE: string =
+  'is silent, and its failover waits until the API server answers the watcher';
+
 /** A condition for people. */
 interface ConditionText {
   /** Follows the name of a node. */
