@@ -60,6 +60,10 @@ describe('the image', function () {
   it('prints the version and the help of the command line', () => {
     assert.match(inside(image, 'node', '/sluice/bin/sluice.mjs', '--version'), new RegExp(version));
     assert.match(inside(image), /^Usage: sluice/);
+    assert.match(
+      inside(image, 'cat', '/sluice/proto/sluice/v1/envelope.proto'),
+      /message Envelope/,
+    );
   });
 
   it('is built for x64 and arm64 under one name, without running a program for the other', () => {

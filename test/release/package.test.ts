@@ -15,8 +15,13 @@ import { run } from '../../dev/controlplane/helm.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { kubeconfigText } from '../../dev/controlplane/server.ts';
+import { projectPath } from '../../dev/controlplane/services.ts';
+import { findTools } from '../../dev/controlplane/tools.ts';
 import { NOTICES } from '../../tools/notices/packages.ts';
+import { documentedBlock } from '../e2e/documented.ts';
+import { lacks } from '../lacks.ts';
 import { projectFiles } from '../project-files.ts';
+import { hasPip, installPythonPackages } from '../python.ts';
 import { assertAssigns, contained } from './running.ts';
 
 const node = dirname(process.execPath);
@@ -77,6 +82,26 @@ describe('the npm package', function () {
       'third-party/node_modules/nats/package.json',
     ];
     for (const file of [NOTICES, ...manifests]) assert.ok(existsSync(join(build, file)), file);
+  });
+
+  it("passes the manual's test of a user's program", async function () {
+    if (!(await hasPip())) lacks(this, 'python3 with pip is not installed');
+    const [cwd, guide] = [at('program'), 'docs/guide/own-programs.md'];
+    mkdirSync(cwd);
+    cpSync(join(repository, 'examples/follow-addresses.py'), join(cwd, 'follow-addresses.py'));
+    writeFileSync(join(cwd, 'story.yaml'), documentedBlock(guide, 'worker-1 dies'));
+    writeFileSync(join(cwd, 'test.mjs'), documentedBlock(guide, 'follows a failover'));
+    const server = (await findTools(['nats-server'])).get('nats-server') ?? '';
+    const env = {
+      PATH: [at('packed/bin'), dirname(server), projectPath()].join(':'),
+      PYTHONPATH: await installPythonPackages(),
+      npm_config_prefix: at('packed'),
+      TMPDIR: cwd,
+    };
+    const commands = `${documentedBlock(guide, 'grpc_tools')}mocha test.mjs`;
+    const { status, out, err } = await run('sh', ['-ec', commands], { cwd, env });
+    assert.equal(status, 0, out + err);
+    assert.match(out, /1 passing/);
   });
 
   it('assigns an egress IP when installed from its tarball', () =>
