@@ -26,6 +26,8 @@ export interface CopyStatus {
   readonly apiSilentMs?: number | undefined;
   /** How far its clock is ahead of the caller's; negative = behind. Absent = they agree. */
   readonly skewMs?: number | undefined;
+  /** The same, however small. It includes the time that the answer took. */
+  readonly offsetMs?: number | undefined;
   /** Of a leader that works, as of `processed`. Earlier releases assure nothing. */
   readonly assured?: Assurance | undefined;
 }
@@ -191,6 +193,7 @@ function statusOf(data: Uint8Array): { id: string; status: CopyStatus } | undefi
     processed: Object.fromEntries(processed.map(([stream, last]) => [stream, Number(last) || 0])),
     ...(typeof apiSilentMs === 'number' && { apiSilentMs }),
     ...(Math.abs(skewMs) > MAX_SKEW_MS && { skewMs }),
+    ...(Number.isFinite(skewMs) && { offsetMs: skewMs }),
     ...(assured !== undefined && { assured: assuranceOf(assured, property(value, OVERVIEW)) }),
   };
   return { id: textOf(property(value, 'id')) || name, status };

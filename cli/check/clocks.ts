@@ -1,6 +1,7 @@
 /** Whether the clocks of the caller, of NATS and of the components agree. */
 import type { Read } from '../../adapters/nats/history-reader.ts';
 import type { Finding } from '../../analysis/check.ts';
+import { MAX_SWAP_MS } from '../../analysis/coverage.ts';
 import { MAX_SKEW_MS } from '../../core/clock-skew.ts';
 import { moment } from '../../core/sentences.ts';
 import type { ComponentNow } from '../shared/components.ts';
@@ -23,9 +24,20 @@ export function clockFinding(clocks: Clocks, nowMs: number): Finding {
   const apartMs = Math.abs(nowMs - clocks.renewedMs);
   const detail = `this machine and NATS are ${Math.round(apartMs / 1000)} s apart at most`;
   const faults = apartMs > MAX_SKEW_MS ? [detail] : wrongClocks(clocks, nowMs);
-  if (faults.length === 0) return { check, state: 'ok', detail, advice: '' };
   const advice = 'synchronize the clocks (NTP)';
-  return { check, state: 'problem', detail: faults.join('; '), advice };
+  if (faults.length > 0) return { check, state: 'problem', detail: faults.join('; '), advice };
+  const spreadMs = watcherSpreadMs(clocks);
+  if (spreadMs <= MAX_SWAP_MS) return { check, state: 'ok', detail, advice: '' };
+  const risk = 'so sluice history --from could take its events in the wrong order';
+  const spread = `the clocks of the watcher's replicas are ${age(spreadMs)} apart, ${risk}`;
+  return { check, state: 'warning', detail: spread, advice };
+}
+
+/** Files may span a lost log, so the sequence orders only those events whose times are close. */
+function watcherSpreadMs({ components }: Clocks): number {
+  const { copies = [] } = components.find(({ component }) => component === 'watcher') ?? {};
+  const offsets = copies.flatMap(({ offsetMs }) => offsetMs ?? []);
+  return Math.max(...offsets) - Math.min(...offsets);
 }
 
 const skewText = (skewMs: number): string =>

@@ -4,13 +4,14 @@ import type { AddressPast } from '../../analysis/why.ts';
 import { type Observation, observationOf } from '../../analysis/coverage.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { token } from '../../core/events/subject.ts';
+import { bySequence, withRisingTimes } from '../shared/past-events.ts';
 import { firstOf, type Readable } from '../shared/read.ts';
 import { AddressEvents } from '../tail/address.ts';
 import { beginningOf, BusyObjects } from './beginning.ts';
 import { ownersOf } from './owners.ts';
 import { everyEvent, retainedSince } from './retained.ts';
 
-/** With the events about the address, of all components. */
+/** With the events about the address, of all components, each in the order of its stream. */
 export interface AddressEvidence extends AddressPast {
   readonly events: readonly StoredEvent[];
 }
@@ -27,7 +28,7 @@ export async function addressOnLog(
     firstOf(log, 'watcher', signal),
     readOwnersAndNamespaces(log, address, retainedMs, signal),
   ]);
-  const facts = reads.filter(({ stream }) => stream === 'watcher');
+  const facts = withRisingTimes(reads.filter(({ stream }) => stream === 'watcher'));
   const busy = new BusyObjects(beginning);
   for (const fact of facts) busy.add(fact);
   const own = new AddressEvents([address]);
@@ -56,7 +57,7 @@ async function readOwnersAndNamespaces(
     readEach(names.map((name) => `egressip.${token(name)}`)),
     readEach(['namespacelabels.*', 'namespacelist.*']),
   ]);
-  return parts.flat();
+  return parts.flat().sort(bySequence);
 }
 
 /** After the loss of its stream, the watcher has listed all objects again within this time. */
