@@ -170,10 +170,15 @@ export const isolationOf = (snapshot: Snapshot): string =>
 
 export const ISOLATED = 'the prober appears isolated';
 
+export const NOT_LISTED = 'the watcher has not listed the whole cluster yet';
+
+/** Until then, an object that the log lacks may exist. */
+export const isListed = (snapshot: Snapshot): boolean =>
+  snapshot.latest('watcher', 'sync', 'cluster') !== undefined;
+
 /** Why the log may call a dead node alive although the watcher runs, or ''. */
 export function unconfirmedOf(snapshot: Snapshot): string {
   if (isolationOf(snapshot) !== '') return ISOLATED;
   // The components may have answered just before the log was lost.
-  const isListed = snapshot.latest('watcher', 'sync', 'cluster') !== undefined;
-  return isListed ? '' : 'the watcher has not listed the whole cluster yet';
+  return isListed(snapshot) ? '' : NOT_LISTED;
 }

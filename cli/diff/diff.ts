@@ -1,10 +1,12 @@
 /** `sluice diff`: what the cluster has, and what Sluice would write instead. */
 import { ClusterDiff, type Difference, type DiffKind, forPeople } from '../../analysis/diff.ts';
+import { Snapshot } from '../../analysis/snapshot.ts';
 import { isResource } from '../../core/events/apis.ts';
 import { serviceNames } from '../../core/events/event.ts';
 import { didYouMean } from '../../core/names.ts';
 import { count, NONE } from '../../core/sentences.ts';
 import { bgpIsOff, exit, Failure } from '../shared/failure.ts';
+import { requireListed } from '../shared/listed.ts';
 import { parseObjectName } from '../shared/object-name.ts';
 import { type Readable, readLatest } from '../shared/read.ts';
 import { table } from '../shared/table.ts';
@@ -20,7 +22,9 @@ interface DiffAsk {
  * Exit code 0 without differences, else 1. Throws Failure 64 if the cluster lacks the named object.
  */
 export async function diff(log: Readable, ask: DiffAsk, terminal: Terminal): Promise<number> {
-  const cluster = new ClusterDiff(await readLatest(log, serviceNames, terminal.signal));
+  const events = await readLatest(log, serviceNames, terminal.signal);
+  requireListed(new Snapshot({ excluded: undefined }, events));
+  const cluster = new ClusterDiff(events);
   const target = ask.name === undefined ? undefined : targetOf(cluster, ask.name);
   const differences = target === undefined ? cluster.all : cluster.of(target.kind, target.name);
   if (ask.output === 'json') writeJson(terminal, { differences }, 2);

@@ -7,6 +7,7 @@ import { didYouMean } from '../../core/names.ts';
 import { describeDrain } from '../../core/node-annotations.ts';
 import { list, NONE } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
+import { requireListed } from '../shared/listed.ts';
 import { readAboutNodes } from '../shared/read-snapshot.ts';
 import type { Readable } from '../shared/read.ts';
 import { type Rows, tableOf } from '../shared/rows.ts';
@@ -25,6 +26,7 @@ export async function nodes(log: Readable, ask: NodesAsk, terminal: Terminal): P
   // JSON lists every address.
   const assigner = ask.output === 'json' ? undefined : terminal.assignerAnswer;
   const snapshot = await readAboutNodes(log, ask.settings, terminal.signal, assigner);
+  requireListed(snapshot);
   const all = nodeReports(snapshot);
   const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);
   for (const name of ask.names) requireNode(all, name);

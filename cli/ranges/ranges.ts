@@ -14,6 +14,7 @@ import { byName } from '../../core/names.ts';
 import { count, list, NONE, printable } from '../../core/sentences.ts';
 import { warningLines } from '../shared/components.ts';
 import { exit } from '../shared/failure.ts';
+import { requireListed } from '../shared/listed.ts';
 import { type Readable, readLatest } from '../shared/read.ts';
 import { table } from '../shared/table.ts';
 import { type Terminal, writeJson } from '../shared/terminal.ts';
@@ -48,6 +49,7 @@ export async function ranges(log: Readable, ask: RangesAsk, terminal: Terminal):
   const events = await readLatest(log, ['watcher', 'assigner'], terminal.signal);
   const outcomes = await readLatest(log, ['publisher'], terminal.signal, 'egressiprange.*');
   const snapshot = new Snapshot(ask.settings, [...events, ...outcomes]);
+  requireListed(snapshot);
   if (!hasClaims(snapshot)) throw claimsAreOff(exit.notFine, snapshot);
   const all = new Map(
     rangeViews(snapshot)

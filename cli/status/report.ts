@@ -1,6 +1,6 @@
 /** Everything that `sluice status` shows: from the log, and from the components themselves. */
 import type { CopyStatus } from '../../adapters/nats/services.ts';
-import { isolationOf, unconfirmedOf } from '../../analysis/account.ts';
+import { isListed, isolationOf, unconfirmedOf } from '../../analysis/account.ts';
 import { type HeadroomReport, isAssured, outlookOf } from '../../analysis/headroom.ts';
 import { type Maintenance, maintenanceOf } from '../../analysis/nodes.ts';
 import {
@@ -52,6 +52,8 @@ export interface Report
   /** Nothing that the report has is a problem. */
   readonly fine: boolean;
   readonly knows: Snapshot['knows'];
+  /** False = `egressIPs` may lack some that exist. */
+  readonly hasAllEgressIPs: boolean;
   readonly unchecked: readonly Unchecked[];
   /** Undefined where there is a problem, or no traffic to follow. */
   readonly next: NextSteps | undefined;
@@ -172,6 +174,7 @@ export class StatusReader {
     return {
       events: last.values().reduce((sum, { sequence }) => sum + sequence, 0),
       checkedMs,
+      hasAllEgressIPs: isListed(this.#snapshot) && this.#snapshot.sourceKnows('egressips'),
       probing,
       components,
       warnings,
@@ -307,6 +310,6 @@ function componentReport(
     events: own?.sequence ?? 0,
     lastMs: own?.atMs,
     pending,
-    copies: copies.map((copy) => ({ ...copy, assured: undefined })),
+    copies: copies.map((copy) => ({ ...copy, assured: undefined, offsetMs: undefined })),
   };
 }

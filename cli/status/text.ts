@@ -157,13 +157,7 @@ export function recordOf(report: Report): object {
       ...(lastMs !== undefined && { last: timeOf(lastMs) }),
       ...(pending !== undefined && { pending }),
     })),
-    egressIPs: egressIPs.map(({ addresses, ...egressIP }) => ({
-      ...egressIP,
-      addresses: addresses.map(({ sinceMs, ...address }) => ({
-        ...address,
-        ...(sinceMs !== undefined && { since: timeOf(sinceMs) }),
-      })),
-    })),
+    ...(report.hasAllEgressIPs && { egressIPs: egressIPs.map(egressIPRecord) }),
     ...(headroom !== undefined && { headroom: headroom.losses }),
     ...(headroom !== undefined && headroom.stops.length > 0 && { stopsSluice: headroom.stops }),
     ...(headroom !== undefined && headroom.routers.length > 0 && { lastRouters: headroom.routers }),
@@ -172,5 +166,13 @@ export function recordOf(report: Report): object {
     ...(recent?.unknown && { incidentsUnknown: recent.unknown }),
   };
 }
+
+const egressIPRecord = ({ addresses, ...egressIP }: Report['egressIPs'][number]): object => ({
+  ...egressIP,
+  addresses: addresses.map(({ sinceMs, ...address }) => ({
+    ...address,
+    ...(sinceMs !== undefined && { since: timeOf(sinceMs) }),
+  })),
+});
 
 const timeOf = (ms: number): string => new Date(ms).toISOString();

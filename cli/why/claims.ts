@@ -17,6 +17,7 @@ import { didYouMean } from '../../core/names.ts';
 import { moment, printable } from '../../core/sentences.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { addressIn, type ObjectName } from '../shared/object-name.ts';
+import { requireListed } from '../shared/listed.ts';
 import { readSnapshot } from '../shared/read-snapshot.ts';
 import type { Readable } from '../shared/read.ts';
 import { type Terminal, writeJson, writeText } from '../shared/terminal.ts';
@@ -37,10 +38,11 @@ interface Subject {
 export async function whyClaim(
   log: Readable,
   target: ObjectName,
-  { output, settings }: WhyAsk,
+  { output, settings, isPast }: WhyAsk,
   terminal: Terminal,
 ): Promise<number> {
   const snapshot = await readSnapshot(log, { settings, shortcut: {} }, terminal.signal);
+  if (!isPast) requireListed(snapshot);
   const kind = target.kind === 'egressipclaim' ? 'egressipclaim' : 'egressiprange';
   const all = problemsOf(snapshot, terminal.nowMs(), terminal);
   const egressIP = kind === 'egressipclaim' ? egressIPNameOf(claimOfKey(target.name)) : '';

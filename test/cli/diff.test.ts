@@ -7,7 +7,7 @@ import type { Item } from '../../core/events/fact.ts';
 import { wayOf } from '../../core/ways.ts';
 import { frr, routing, settled } from '../services/publisher/bgp-decisions.ts';
 import { routingHarness } from '../services/publisher/harness.ts';
-import { egressIP } from './scene.ts';
+import { egressIP, synced } from './scene.ts';
 import { logOf, screenAt } from './stage.ts';
 
 const web: Item = { egressIP: '203.0.113.10', node: 'worker-1' };
@@ -34,6 +34,7 @@ async function run(
 ): Promise<{ code: number; text: string }> {
   const log = logOf([
     storedEvent('watcher', egressIP('web', [web.egressIP], undefined, [web])),
+    storedEvent('watcher', synced()),
     storedEvent('assigner', decided(node)),
   ]);
   const screen = screenAt(0);
