@@ -91,7 +91,7 @@ describe('an uninstall where Sluice assigns', function () {
 
   it('leaves pools in an upgrade once the publisher is stopped', async () => {
     await run('kubectl -n sluice scale deploy/sluice-publisher --replicas=0');
-    await install({ way: 'assist' });
+    await install({});
     await run('! kubectl get mutatingadmissionpolicy sluice-keeps-status');
     await install({ way: 'pools' });
   });
