@@ -37,7 +37,10 @@ describe('a clock that goes back', () => {
       .filter(({ stream }) => stream === 'watcher')
       .map((one) => one.sequence);
     assert.ok(sequences.length >= 2);
-    assert.deepEqual(sequences, sequences.toSorted());
+    assert.deepEqual(
+      sequences,
+      sequences.toSorted((a, b) => a - b),
+    );
   }
 
   it('does not change the order of tail', async () => {
