@@ -25,6 +25,7 @@ describe('edits and drains of a routed network, in simulations', function () {
       'a withdrawal ended',
       'a router was opened anew',
       'a Layer3 network was Ready',
+      'a router that loads nothing was noticed',
       'a routing stayed Ready while a router booted',
     ]);
   });

@@ -17,7 +17,7 @@ import {
   outageEndMs,
   stepsSoFar,
 } from '../rollouts/truth.ts';
-import { metaOf, statusOf } from '../routing/truth.ts';
+import { configOf, metaOf, statusOf } from '../routing/truth.ts';
 import type { Simulation } from '../simulation.ts';
 
 /** A change of a session has reached the status by then: a reload, a poll, and a debounce. */
@@ -73,22 +73,23 @@ export function readyHasPaths(): Checker {
   };
 }
 
-/** No outage of FRR's reloads excuses this, because Sluice can see it. */
+/** A config is not Ready while the FRR of a running router loads nothing. */
 export function readyIsLoaded(): Checker {
   const name = 'anytime-ready-is-loaded';
   const known = lasting();
-  let wasRouted = false;
   return {
     name,
     onSessions: (state) => {
-      wasRouted ||= nextHopsOf(state).size > 0;
-      const mistyped = [...(state.external?.frr.mistyped ?? [])];
-      if (wasRouted || mistyped.length === 0) return;
-      const isReady = phaseOf(state, ROUTINGS, 'blue') === 'Ready';
-      const isDisturbed = stepsSoFar(state).some(({ kind }) => kind !== MISTYPED_RAW);
-      if (!isReady) state.sometimes('a routing waited for a reload');
-      if (known(state, isReady && !isDisturbed ? ['blue'] : [], 0).length > 0)
-        state.fail(name, 'no router has loaded the network, but its routing is Ready');
+      const failing = administratorOf(state).routers.filter(
+        (node) => state.external?.frr.mistyped.has(node) && state.external.frr.speakers.has(node),
+      );
+      const otherEnds = stepsSoFar(state)
+        .filter(({ kind }) => kind !== MISTYPED_RAW)
+        .map(({ kind, atMs }) => atMs + (outagesMs.get(kind) ?? 0));
+      for (const node of known(state, failing, Math.max(0, ...otherEnds)))
+        if (statusOf(configOf(state)).phase === 'Ready')
+          state.fail(name, `${node} loads nothing, but the config is Ready`);
+        else state.sometimes('a router that loads nothing was noticed');
     },
   };
 }
