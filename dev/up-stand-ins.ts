@@ -29,9 +29,9 @@ export async function startStandIns(
 }
 
 /** The built-in EgressIP controller, and the operator that owns its CRD. */
-async function startBuiltIn(
+export async function startBuiltIn(
   { api, builtInKubeconfig }: ControlPlane,
-  { probes, probePort, platformType }: Settings,
+  { probes, probePort, platformType }: Pick<Settings, 'probes' | 'probePort' | 'platformType'>,
   started: Started,
 ): Promise<void> {
   const operator = new NetworkOperator(api);

@@ -1,17 +1,15 @@
 /** The questions that the server answers with JSON; the rules are those of the commands. */
-import { topicOf } from '../../core/events/subject.ts';
-import type { Moment } from '../../analysis/timeline.ts';
 import { history } from '../history/history.ts';
 import { targetOf } from '../history/target.ts';
 import { plan } from '../plan/plan.ts';
-import { exit, Failure } from '../shared/failure.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { why } from '../why/why.ts';
-import { incidentsUntil } from './incidents.ts';
 import type { Live } from './live.ts';
 import { findNamespaces } from './namespaces.ts';
+import { timeOf } from './query.ts';
 import { viewAt } from './replay.ts';
-import type { Span, TimelineAnswer } from './wire.ts';
+import { adviceOf, headroomOf } from './status.ts';
+import { bandOf, MOST_EVENTS, timelineOf } from './timeline.ts';
 
 type Answer = (live: Live, query: URLSearchParams, signal: AbortSignal) => Promise<string>;
 
@@ -22,6 +20,10 @@ export const answers: Readonly<Record<string, Answer>> = {
     return JSON.stringify(atMs === undefined ? live.all : viewAt(live, atMs));
   },
   '/api/timeline': async (live, query) => JSON.stringify(timelineOf(live, query)),
+  '/api/band': async (live, query) => JSON.stringify(bandOf(live, query)),
+  '/api/headroom': async (live, query) => JSON.stringify(headroomOf(live, timeOf(query, 'at'))),
+  '/api/advice': async (live, query) =>
+    JSON.stringify(adviceOf(live, timeOf(query, 'at'), query.getAll('about'))),
   '/api/why': (live, query, signal) =>
     printed(live, query, signal, (log, terminal) => {
       const [target, address] = [query.get('target') ?? '', query.get('address') ?? undefined];
@@ -29,7 +31,7 @@ export const answers: Readonly<Record<string, Answer>> = {
       return why(log, { ...ask, settings: live.settings }, terminal);
     }),
   '/api/namespaces': async (live, query, signal) => {
-    const log = live.copy.at(timeOf(query, 'at') ?? live.nowMs);
+    const log = live.copy.at(timeOf(query, 'at') ?? Infinity);
     return JSON.stringify(await findNamespaces(log, query.get('text') ?? '', signal));
   },
   '/api/plan': (live, query, signal) =>
@@ -47,7 +49,7 @@ export const answers: Readonly<Record<string, Answer>> = {
       const ask = { target, sinceMs: undefined, atMs: undefined, output: 'json' } as const;
       return history(log, { ...ask, settings: live.settings }, terminal);
     });
-    const lines = text.trimEnd().split('\n');
+    const lines = text.split('\n').filter(Boolean);
     const kept = target.kind === 'node' ? lastOfNode(lines) : lines.slice(-MOST_EVENTS);
     return `[${kept.join(',')}]`;
   },
@@ -60,19 +62,16 @@ async function printed(
   signal: AbortSignal,
   run: (log: ReturnType<Live['copy']['at']>, terminal: Terminal) => Promise<number>,
 ): Promise<string> {
-  const atMs = timeOf(query, 'at') ?? live.nowMs;
+  const atMs = timeOf(query, 'at');
   const written: string[] = [];
   const out = (text: string): void => void written.push(text);
-  const nowMs = (): number => atMs;
+  const nowMs = (): number => atMs ?? live.nowMs;
   const none = { colours: false, screen: false, env: {}, err: () => {} };
-  const unconfirmed = timeOf(query, 'at') === undefined ? live.unconfirmed : '';
-  await run(live.copy.at(atMs), { ...none, ...live.limits, unconfirmed, out, nowMs, signal });
+  const known = { ...(atMs === undefined && live.doubts), wantsSentences: query.has('sentences') };
+  // The present has all events, also those of a component whose clock is ahead.
+  await run(live.copy.at(atMs ?? Infinity), { ...none, ...known, out, nowMs, signal });
   return written.join('');
 }
-
-const MOST_SPANS = 600;
-const MOST_EVENTS = 200;
-const HOUR_MS = 3_600_000;
 
 /** The decisions that took addresses from a node get the room that its own events leave. */
 function lastOfNode(lines: readonly string[]): readonly string[] {
@@ -81,54 +80,4 @@ function lastOfNode(lines: readonly string[]): readonly string[] {
   );
   const kept = new Set([...departures, ...own].slice(-MOST_EVENTS));
   return lines.filter((line) => kept.has(line));
-}
-
-function timelineOf(live: Live, query: URLSearchParams): TimelineAnswer {
-  const { moments } = live.timeline;
-  const toMs = timeOf(query, 'to') ?? live.nowMs;
-  const fromMs = Math.min(timeOf(query, 'from') ?? toMs - HOUR_MS, toMs - 1);
-  const lengthMs = (toMs - fromMs) / MOST_SPANS;
-  const until = moments.filter(({ stored }) => stored.atMs <= toMs);
-  const inside = until.filter(({ stored }) => stored.atMs >= fromMs);
-  const before = until[until.length - inside.length - 1];
-  const spans: Span[] = [];
-  let next = 0;
-  let last: Omit<Moment, 'stored' | 'effect'> | undefined = before;
-  for (let index = 0; index < MOST_SPANS; index++) {
-    const endMs = fromMs + (index + 1) * lengthMs;
-    const own = last === undefined ? [] : [{ ...last, moves: 0 }];
-    for (; next < inside.length && (inside[next]?.stored.atMs ?? 0) <= endMs; next++) {
-      last = inside[next];
-      if (last !== undefined) own.push(last);
-    }
-    spans.push({
-      fromMs: Math.round(endMs - lengthMs),
-      unassigned: own.reduce((most, { unassigned }) => Math.max(most, unassigned), 0),
-      nodesDown: own.reduce((most, { nodesDown }) => Math.max(most, nodesDown), 0),
-      sessionsDown: own.reduce((most, { sessionsDown }) => Math.max(most, sessionsDown), 0),
-      moves: own.reduce((sum, { moves }) => sum + moves, 0),
-    });
-  }
-  const events = until.slice(-MOST_EVENTS).toReversed().map(eventOf);
-  const firstMs = live.copy.events[0]?.atMs ?? toMs;
-  const incidents =
-    query.get('incidents') === 'false'
-      ? { incidents: [], moreIncidents: 0 }
-      : incidentsUntil(live, toMs, query.get('node') || undefined);
-  return { firstMs, fromMs, toMs, spans, events, ...incidents };
-}
-
-function eventOf({ stored, effect }: Moment): TimelineAnswer['events'][number] {
-  const { atMs, stream, sequence, summary, event } = stored;
-  const { kind, name } = topicOf(event);
-  return { atMs, stream, sequence, object: `${kind}/${name}`, summary, effect };
-}
-
-/** Milliseconds since 1970, or a time in the format of RFC 3339. Throws Failure 64. */
-export function timeOf(query: URLSearchParams, name: string): number | undefined {
-  const text = query.get(name);
-  if (text === null || text === '') return undefined;
-  const ms = /^\d+$/.test(text) ? Number(text) : Date.parse(text);
-  if (ms >= 0 && ms < 8.64e15) return ms;
-  throw new Failure(exit.usage, `invalid time "${text}" for ${name}`);
 }

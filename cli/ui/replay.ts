@@ -8,10 +8,18 @@ const STEP_MS = 100;
 /** When nothing happens for longer than this, playing goes on with the next event. */
 const QUIET_MS = 1_500;
 
-/** Everything at that time. */
-export function viewAt({ copy, settings }: Live, atMs: number): Update {
-  return new View(settings, copy.until(atMs), atMs).all(atMs, false);
+/** Everything at that time. A time that has not come yet gets the present. */
+export function viewAt(live: Live, atMs: number): Update {
+  const { copy, settings, nowMs } = live;
+  // The clock of a component may be ahead.
+  if (atMs > Math.max(nowMs, copy.events.at(-1)?.atMs ?? 0)) return live.all;
+  return pastOf(live, new View(settings, copy.until(atMs), atMs), atMs);
 }
+
+const pastOf = ({ completeSinceMs }: Live, view: View, atMs: number): Update => ({
+  ...view.all(atMs, false),
+  ...(Number.isFinite(completeSinceMs) && { beginsMs: completeSinceMs }),
+});
 
 /**
  * Everything at `fromMs`, then what changes, `speed` times as fast as it happened, until the
@@ -25,7 +33,7 @@ export async function* replay(
 ): AsyncGenerator<Update> {
   const past = live.copy.until(fromMs);
   const view = new View(live.settings, past, fromMs);
-  yield view.all(fromMs, false);
+  yield pastOf(live, view, fromMs);
   let next = past.length;
   for (let atMs = fromMs; !signal.aborted; ) {
     await sleep(STEP_MS, signal);
@@ -40,7 +48,13 @@ export async function* replay(
       if (event !== undefined) view.add(event);
     }
     const nothing = { nodes: [], egressIPs: [], goneNodes: [], goneEgressIPs: [] };
-    yield view.changes(atMs, false) ?? { atMs, complete: false, live: false, ...nothing };
+    yield view.changes(atMs, false) ?? {
+      atMs,
+      complete: false,
+      live: false,
+      idle: true,
+      ...nothing,
+    };
     if (atMs === nowMs) return;
   }
 }

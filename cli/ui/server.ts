@@ -1,9 +1,10 @@
 /** The HTTP server of `sluice ui`: the page, JSON, and server-sent events. It only reads. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { exit, Failure } from '../shared/failure.ts';
-import { answers, timeOf } from './answers.ts';
+import { answers } from './answers.ts';
 import { type Access, cookieFor, refusalOf, securityHeaders } from './gate.ts';
 import type { Live } from './live.ts';
+import { timeOf } from './query.ts';
 import { replay } from './replay.ts';
 import type { Update } from './wire.ts';
 
@@ -27,9 +28,12 @@ export function serverOf(live: Live, page: Page, access: Access, signal: AbortSi
   };
   const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const url = URL.parse(`http://${request.headers.host ?? ''}${request.url ?? '/'}`);
-    if (url === null) return send(response, 400, 'text/plain', 'invalid request');
+    if (url === null) return refuse(response, 400, 'invalid request');
     const refusal = refusalOf(request, url, access);
-    if (refusal !== undefined) return send(response, refusal.status, 'text/plain', refusal.why);
+    // A person reads the refusal of the page itself.
+    if (refusal !== undefined && url.pathname === '/')
+      return send(response, refusal.status, 'text/plain', refusal.why);
+    if (refusal !== undefined) return refuse(response, refusal.status, refusal.why);
     const cookie = cookieFor(url, access);
     if (cookie !== undefined) {
       response.setHeader('Set-Cookie', cookie).setHeader('Location', '/');
@@ -42,8 +46,14 @@ export function serverOf(live: Live, page: Page, access: Access, signal: AbortSi
     if (file !== undefined) return send(response, 200, ...file);
     if (pathname === '/api/live') return stream(live, searchParams, response, signal);
     const question = Object.hasOwn(answers, pathname) ? answers[pathname] : undefined;
-    if (question === undefined) return send(response, 404, 'text/plain', 'not found');
-    send(response, 200, 'application/json', await question(live, searchParams, signal));
+    if (question === undefined) return refuse(response, 404, 'not found');
+    const before = process.cpuUsage();
+    const text = await question(live, searchParams, signal).finally(() => {
+      // The page spaces its questions by what they cost.
+      const { user, system } = process.cpuUsage(before);
+      response.setHeader('Server-Timing', `cpu;dur=${Math.ceil((user + system) / 1_000)}`);
+    });
+    send(response, 200, 'application/json', text);
   };
   return createServer((request, response) => {
     for (const [name, value] of Object.entries(securityHeaders)) response.setHeader(name, value);
@@ -56,6 +66,9 @@ function send(response: ServerResponse, status: number, type: string, text: stri
   response.end(text);
 }
 
+const refuse = (response: ServerResponse, status: number, error: string): void =>
+  send(response, status, 'application/json', JSON.stringify({ error }));
+
 const statuses: Readonly<Record<number, number>> = {
   [exit.usage]: 400,
   [exit.notFine]: 404,
@@ -66,7 +79,7 @@ function fail(response: ServerResponse, error: unknown): void {
   if (response.headersSent) return void response.destroy();
   const status = error instanceof Failure ? (statuses[error.exitCode] ?? 500) : 500;
   const message = error instanceof Error ? error.message : String(error);
-  send(response, status, 'application/json', JSON.stringify({ error: message }));
+  refuse(response, status, error instanceof Failure ? message : `sluice ui has a bug: ${message}`);
 }
 
 /** The present and what changes, or with `from` the past, played forward. */

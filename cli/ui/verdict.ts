@@ -33,12 +33,18 @@ export function verdictFor(problems: readonly Problem[], nowMs: number): Verdict
   };
 }
 
+function unassignedAmong(problems: readonly Problem[]): Pick<CauseUpdate, 'unassigned'> {
+  const first = problems.find(({ kind }) => kind.reason === 'NoNode');
+  return first === undefined ? {} : { unassigned: `${first.object}/${first.address}` };
+}
+
 const causeUpdate = ({ lead, effects, severity, summary }: Cause): CauseUpdate => ({
   ...problemRecord(lead),
   ...(lead.sinceMs !== undefined && { sinceMs: lead.sinceMs }),
   severity,
   cause: summary,
   count: effects.length,
+  ...unassignedAmong([lead, ...effects]),
   effects: effects
     .slice(0, MAX_EFFECTS)
     .map(({ object, address }) => ({ object, ...(address !== undefined && { address }) })),

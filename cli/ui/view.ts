@@ -3,15 +3,17 @@ import { isolationOf } from '../../analysis/account.ts';
 import { EgressMap } from '../../analysis/map.ts';
 import { type Health, problemsOf, unprobedVerdict } from '../../analysis/problems.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
+import { DutyCycle } from '../../core/duty-cycle.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
-import { bgpReportOf } from '../status/bgp.ts';
+import { bgpReportOf, sessionTexts, summaryOf } from '../status/bgp.ts';
 import { verdictFor } from './verdict.ts';
-import type { BgpReport, Update, VerdictUpdate } from './wire.ts';
+import type { RoutingUpdate, Update, VerdictUpdate } from './wire.ts';
 
 /** With more EgressIPs and nodes, a pause follows each verdict, so that the map stays fluid. */
 const FEW_OBJECTS = 1_000;
-/** The pause is this many times as long as the verdict took. */
-const PAUSE = 5;
+/** Verdicts then get this share of a core, after a burst of so many milliseconds. */
+const SHARE: number = 1 / 12;
+const BURST_MS: number = 1_000;
 
 const CHECKING = { fine: false, headline: 'checking the latest changes' } as const;
 
@@ -22,17 +24,29 @@ const unprobed = (found: VerdictUpdate, headline: string): VerdictUpdate => ({
   headline,
 });
 
+function routingOf(snapshot: Snapshot): RoutingUpdate | null {
+  const report = bgpReportOf(snapshot);
+  if (report === undefined) return null;
+  const { config } = report;
+  const textOf = config && sessionTexts(config);
+  const sessions = config?.zones.flatMap((zone) => zone.sessions) ?? [];
+  const texts = sessions.map((one) => [`${one.node} ${one.address}`, textOf?.(one)]);
+  return { ...report, summary: summaryOf(report), sessionTexts: Object.fromEntries(texts) };
+}
+
 export class View {
   readonly #map: EgressMap;
   readonly #snapshot: Snapshot;
-  #routing: BgpReport | null = null;
+  #routing: RoutingUpdate | null = null;
   /** An event has come that may change the routing. */
   #isRoutingOld = true;
   #isolation = '';
   #health: Health;
   #verdict: VerdictUpdate = { ...CHECKING, count: 0, problems: [], causes: [] };
   /** By `performance.now()`. */
-  #pauseEndMs = 0;
+  readonly #judging = new DutyCycle(SHARE, BURST_MS);
+  /** An event has come since the last call of `changes`. It may change any answer. */
+  #hasNews = false;
 
   /** `events` in the order of time. */
   constructor(
@@ -52,6 +66,7 @@ export class View {
   }
 
   add(stored: StoredEvent): void {
+    this.#hasNews = true;
     this.#map.add(stored);
     this.#snapshot.add(stored);
     this.#isRoutingOld ||= !/^(EgressIP|CloudPrivateIP|NamespaceL|Selection)/.test(
@@ -72,17 +87,19 @@ export class View {
   /** What has changed since the last call, or undefined. */
   changes(atMs: number, live: boolean): Update | undefined {
     const changes = this.#map.changes();
-    const routing = this.#isRoutingOld ? (bgpReportOf(this.#snapshot) ?? null) : this.#routing;
+    const routing = this.#isRoutingOld ? routingOf(this.#snapshot) : this.#routing;
     this.#isRoutingOld = false;
     const isRerouted = JSON.stringify(routing) !== JSON.stringify(this.#routing);
     this.#routing = routing;
     const isSame = !isRerouted && this.isolation === this.#isolation;
     this.#isolation = this.isolation;
     const isEmpty = isSame && Object.values(changes).every(({ length }) => length === 0);
-    const verdict = this.#judge(atMs, !isEmpty);
+    const hasNews = this.#hasNews;
+    this.#hasNews = false;
+    const verdict = this.#judge(atMs, hasNews || !isEmpty);
     const isRejudged = JSON.stringify(verdict) !== JSON.stringify(this.#verdict);
     this.#verdict = verdict;
-    if (isEmpty && !isRejudged) return undefined;
+    if (isEmpty && !isRejudged && !hasNews) return undefined;
     return {
       atMs,
       complete: false,
@@ -105,18 +122,20 @@ export class View {
     const startMs = performance.now();
     const last = this.#verdict;
     const isDoubted = isChanged || this.#health.all?.some(({ warning }) => warning !== undefined);
-    if (startMs < this.#pauseEndMs)
-      return last.fine && (isDoubted || this.#health.unconfirmed) ? { ...last, ...CHECKING } : last;
+    if (this.#judging.waitMs(startMs) > 0) {
+      if (!isDoubted && !(last.fine && this.#health.unconfirmed)) return last;
+      return { ...last, ...(last.fine && CHECKING), stale: true };
+    }
     const problems = problemsOf(this.#snapshot, atMs, this.#health);
     const found = verdictFor(problems, atMs);
     const verdict =
       found.fine && !this.#snapshot.knows('probes')
         ? unprobed(found, unprobedVerdict(problems))
         : found;
-    const tookMs = performance.now() - startMs;
+    const endMs = performance.now();
     const { nodes, egressIPs } = this.#map.all;
     const isLarge = nodes.length + egressIPs.length > FEW_OBJECTS;
-    this.#pauseEndMs = isLarge ? startMs + (1 + PAUSE) * tookMs : 0;
+    if (isLarge) this.#judging.charge(endMs - startMs, endMs);
     return verdict;
   }
 

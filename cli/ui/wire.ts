@@ -3,8 +3,9 @@ import type { MapAddress, MapChanges, MapEgressIP, MapNode } from '../../analysi
 import type { Problem, ProblemRecord } from '../../analysis/problems.ts';
 import type { IncidentRecord } from '../shared/incidents/text.ts';
 import type { BgpReport } from '../status/bgp.ts';
+import type { SummaryLine } from '../status/report.ts';
 
-export type { BgpReport, MapAddress, MapEgressIP, MapNode };
+export type { MapAddress, MapEgressIP, MapNode, ProblemRecord };
 
 /** The state at `atMs`, or what has changed since the last update. All times are since 1970. */
 export interface Update extends MapChanges {
@@ -13,8 +14,12 @@ export interface Update extends MapChanges {
   readonly complete: boolean;
   /** Whether this is the present. */
   readonly live: boolean;
+  /** Only the time has passed, so each answer still holds. */
+  readonly idle?: true;
+  /** In a complete update of the past: the map knows the cluster from this time on. */
+  readonly beginsMs?: number;
   /** BGP routing, null where it is not used; absent = unchanged. */
-  readonly routing?: BgpReport | null;
+  readonly routing?: RoutingUpdate | null;
   /** Why results of probes are ignored; absent = they count. */
   readonly isolated?: string;
   /** Absent = unchanged, or in the past. */
@@ -23,7 +28,22 @@ export interface Update extends MapChanges {
   readonly verdict?: VerdictUpdate;
 }
 
+/** The report, with the words that `sluice status` has for it. */
+export interface RoutingUpdate extends BgpReport {
+  readonly summary: string;
+  /** By `NODE NEIGHBOR`: `Established (drained)`. */
+  readonly sessionTexts: Readonly<Record<string, string>>;
+}
+
+/** A line of `sluice status`. */
+export type StatusLine = SummaryLine;
+
+/** What `sluice why` advises for each address, by `egressip/NAME/ADDRESS`. */
+export type AdviceAnswer = Readonly<Record<string, string>>;
+
 export interface VerdictUpdate {
+  /** It was made before the latest changes; the next one follows. */
+  readonly stale?: true;
   /** Whether `sluice status` would exit with 0. */
   readonly fine: boolean;
   /** All problems and warnings in a few words, or ''. */
@@ -45,6 +65,8 @@ export interface CauseUpdate extends ProblemRecord {
   /** How many problems it explains; `effects` has the first hundred. */
   readonly count: number;
   readonly effects: readonly Pick<Problem, 'object' | 'address'>[];
+  /** One of its addresses without a node, as `egressip/NAME/ADDRESS`. */
+  readonly unassigned?: string;
 }
 
 export interface ComponentsUpdate {
@@ -82,13 +104,15 @@ export interface TimelineEvent {
 
 /** Its lists have a limit. They begin with what is still hit, and go on with the newest. */
 export interface MapIncident extends IncidentRecord {
+  /** When its cause has struck last: it can join an incident that began long before. */
+  readonly lastStart: string;
   /** How many entries the limit has left out. */
   readonly moreAddresses: number;
   readonly moreSessions: number;
 }
 
 export interface TimelineIncidents {
-  /** As they stood at `toMs`, the newest first. The limit leaves out ended ones first. */
+  /** As they stood at `toMs`, by `lastStart`, newest first. The limit drops ended ones first. */
   readonly incidents: readonly MapIncident[];
   readonly moreIncidents: number;
   /** Incidents that were over by then may be missing. Absent = all until `toMs` are unknown. */
@@ -97,13 +121,16 @@ export interface TimelineIncidents {
   readonly unwatched?: readonly { readonly fromMs: number; readonly untilMs: number }[];
 }
 
-export interface TimelineAnswer extends TimelineIncidents {
+export interface BandAnswer {
   /** The log goes back to here. */
   readonly firstMs: number;
   readonly fromMs: number;
   readonly toMs: number;
   /** Of equal length, the first one from `fromMs`. */
   readonly spans: readonly Span[];
+}
+
+export interface TimelineAnswer extends BandAnswer, TimelineIncidents {
   /** The last ones until `toMs`, the newest first. */
   readonly events: readonly TimelineEvent[];
 }

@@ -20,7 +20,8 @@ export async function openPage(
   complaints: string[],
   options: Parameters<Browser['newPage']>[0] = {},
 ): Promise<Page> {
-  const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, ...options });
+  const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...options });
+  const page = await context.newPage();
   page.setDefaultTimeout(60_000);
   const { origin } = new URL(url);
   page.on('request', (request) => {
@@ -32,4 +33,10 @@ export async function openPage(
   page.on('pageerror', (error) => complaints.push(String(error)));
   await page.goto(url);
   return page;
+}
+
+/** Keeps a screenshot in the folder that `PICTURES` names, if it is set. */
+export async function photograph(page: Page, name: string): Promise<void> {
+  const folder = process.env['PICTURES'];
+  if (folder) await page.screenshot({ path: `${folder}/${name}.png` });
 }

@@ -2,10 +2,13 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { EGRESS_ASSIGNABLE, HOSTNAME } from '../../core/annotations.ts';
+import { borrowControlPlane } from '../controlplane/shared.ts';
 import { sluiceProgram } from '../controlplane/services.ts';
-import { type BgpSystem, openBgpSystem } from '../cluster/bgp-system.ts';
+import { BgpSystem } from '../cluster/bgp-system.ts';
 import { config, namespace, routing, zones } from '../cluster/bgp-objects.ts';
 import { Cluster } from '../cluster/cluster.ts';
+import { startBuiltIn } from '../up-stand-ins.ts';
 
 export interface Site {
   readonly system: BgpSystem;
@@ -16,27 +19,49 @@ export interface Site {
   stop(): Promise<void>;
 }
 
-/** Three racks with three nodes each; the first one of each rack is a router. */
-export async function openSite(): Promise<Site> {
-  const system = await openBgpSystem({ nodes: false, probes: 'off', env: { SLUICE_CLAIMS: 'on' } });
-  const cluster = new Cluster(system.plane);
-  const env = { NATS_URL: system.plane.natsUrl };
-  const program = spawn(process.execPath, [sluiceProgram, 'ui', '--port', '0', '--no-browser'], {
-    env,
-  });
+export interface Ui {
+  /** With the token. */
+  readonly url: string;
+  stop(): Promise<void>;
+}
+
+/** Port 0 is any free one. */
+export async function startUi(env: NodeJS.ProcessEnv, port: string = '0'): Promise<Ui> {
+  const words = [sluiceProgram, 'ui', '--port', port, '--no-browser'];
+  const program = spawn(process.execPath, words, { env });
   const stop = async (): Promise<void> => {
     program.kill('SIGINT');
     if (program.exitCode === null) await once(program, 'exit');
+  };
+  for await (const url of createInterface({ input: program.stdout })) return { url, stop };
+  throw new Error('sluice ui has ended without an address');
+}
+
+/** Three racks with three nodes each; the first one of each rack is a router. */
+export async function openSite(way: 'pools' | 'assist' = 'pools'): Promise<Site> {
+  const plane = await borrowControlPlane({ platform: 'all' });
+  const [system, cluster] = [new BgpSystem(plane), new Cluster(plane)];
+  const env = { NATS_URL: plane.natsUrl };
+  const started: Pick<Ui, 'stop'>[] = [system];
+  const stop = async (): Promise<void> => {
     cluster.unwatch();
-    await system.stop();
+    for (const part of started.toReversed()) await part.stop();
   };
   try {
-    const lines = createInterface({ input: program.stdout });
-    const [url] = (await once(lines, 'line')) as [string];
+    if (way === 'assist')
+      await startBuiltIn(plane, { probes: 'off', probePort: 0, platformType: '' }, started);
+    await system.startDoubles(undefined, true, false);
+    const settings = { SLUICE_CLAIMS: 'on', SLUICE_TAKE_OVER: way };
+    await system.startServices({ probes: 'off', env: settings });
+    const ui = await startUi(env);
+    started.push(ui);
     await cluster.watch();
     for (const [index, zone] of zones.entries())
       for (const number of [1, 2, 3]) await makeNode(system, cluster, zone, index, number);
-    return { system, cluster, url, env, stop };
+    if (way === 'assist')
+      for (const name of [...cluster.nodes.objects.keys()])
+        await cluster.label(name, { [EGRESS_ASSIGNABLE]: '' });
+    return { system, cluster, url: ui.url, env, stop };
   } catch (error) {
     await stop();
     throw error;
@@ -53,6 +78,7 @@ async function makeNode(
   const name = `worker-${index * 3 + number}`;
   const router = { bgp_router: 'true', bgp_router_subnet: String(index + 1) };
   const labels = {
+    [HOSTNAME]: name,
     'topology.kubernetes.io/zone': `rack-${zone}`,
     'egress-pool': number === 3 ? 'partners' : 'dmz',
     ...(number === 1 && router),

@@ -1,19 +1,23 @@
 /** The whole page: headline, trouble, map, details and timeline. */
-import { useAnswer, useCluster } from './data/cluster.ts';
-import { isSnapshot, type Model } from './data/model.ts';
+import { ShownMoment, useAnswer } from './data/answers.ts';
+import { useCluster } from './data/cluster.ts';
+import { isBeforeLog, isSnapshot, type Model } from './data/model.ts';
 import { Details } from './details.tsx';
 import { Events } from './events.tsx';
 import { useReturningFocus } from './focus.ts';
 import { Headline } from './headline.tsx';
+import { Headroom } from './headroom.tsx';
 import { ClusterMap } from './map.tsx';
 import { changesOf, hashOf, isPlan, type Go, type Place, placeOf } from './data/place.ts';
-import { type PlanAnswer, PlanBanner, withPlan } from './plan.tsx';
+import { type PlanAnswer, withPlan } from './data/plan.ts';
+import { PlanBanner, PlannedMoves } from './plan.tsx';
 import { useEffect, useMemo, useState } from './preact.ts';
 import { Routing, RoutingSummary } from './routing.tsx';
 import { commonDomain, NodeDomain } from './short-names.ts';
 import { Timeline } from './timeline.tsx';
-import { Troubles } from './troubles.tsx';
+import { PlannedTroubles, Troubles } from './troubles.tsx';
 import { useNow } from './now.ts';
+import { momentOf } from './words.ts';
 
 function usePlace(): readonly [Place, Go] {
   const [place, setPlace] = useState(() => placeOf(location.hash));
@@ -44,23 +48,23 @@ function useCurrent(model: Model): Model {
   }, [model, nowMs]);
 }
 
+/** During playback the address bar follows the clock. Browsers limit how often it may change. */
+function usePlayedAddress(place: Place, { atMs, live }: Model): void {
+  const tickMs = useNow(place.speed > 0 ? 1_000 : 3_600_000);
+  useEffect(() => {
+    if (place.speed > 0 && !live) history.replaceState(null, '', hashOf({ ...place, atMs }));
+  }, [tickMs]);
+}
+
 export function App() {
   const [place, go] = usePlace();
-  const { model: last, silentMs } = useCluster(place, () => go({ atMs: undefined, speed: 0 }));
+  const [futureMs, setFuture] = useState<number | undefined>(undefined);
+  const { model: last, outage } = useCluster(place, (askedMs) => {
+    setFuture(askedMs);
+    go({ atMs: undefined, speed: 0 });
+  });
   const model = useCurrent(last);
-  const planned = isPlan(place);
-  const { atMs } = place;
-  const at = atMs === undefined ? [] : ([['at', Math.round(atMs)]] as const);
-  // A plan follows the cluster: each change may change its result.
-  const plan = useAnswer<PlanAnswer>(
-    planned ? 'plan' : '',
-    [...changesOf(place), ...at],
-    planned ? model.egressIPs : 0,
-  );
-  const shown = useMemo(
-    () => (planned && plan.answer !== undefined ? withPlan(model, plan.answer) : model),
-    [model, planned, plan.answer],
-  );
+  usePlayedAddress(place, model);
   useEffect(() => {
     const close = ({ key }: KeyboardEvent): void => {
       if (key === 'Escape') go({ on: '' });
@@ -70,27 +74,66 @@ export function App() {
   }, []);
   useReturningFocus(place.on !== '');
   const domain = useMemo(() => commonDomain(model.nodes.keys()), [model.nodes]);
-  const hasHistory = !isSnapshot(model);
+  const parts = { model, place, go };
   return (
     <NodeDomain.Provider value={domain}>
-      <div class={planned ? 'page planning' : 'page'}>
-        <Headline model={model} silentMs={silentMs} place={place} go={go} />
-        {planned && <PlanBanner plan={plan} place={place} go={go} />}
-        <main id="map" tabIndex={-1}>
-          {!planned && <RoutingSummary routing={model.routing} />}
-          <Troubles
-            model={shown}
-            planned={planned}
-            withoutAddress={plan.answer?.withoutAddress}
-            go={go}
-          />
-          <ClusterMap model={shown} place={place} go={go} />
-          <Routing routing={shown.routing} plan={planned ? plan.answer : undefined} go={go} />
-        </main>
-        {hasHistory && <Events model={model} place={place} go={go} />}
-        {place.on !== '' && <Details model={shown} place={place} go={go} />}
-        {hasHistory && <Timeline model={model} place={place} go={go} />}
-      </div>
+      <ShownMoment.Provider value={model.moment}>
+        <div class="page">
+          <Headline {...parts} outage={outage} futureMs={futureMs} />
+          {isBeforeLog(model) ? <BeforeLog {...parts} /> : <Cluster {...parts} />}
+          {!isSnapshot(model) && <Timeline {...parts} />}
+        </div>
+      </ShownMoment.Provider>
     </NodeDomain.Provider>
+  );
+}
+
+interface Props {
+  readonly model: Model;
+  readonly place: Place;
+  readonly go: Go;
+}
+
+function BeforeLog({ model: { beginsMs }, go }: Props) {
+  return (
+    <main id="map" tabIndex={-1}>
+      <p>
+        The map knows nothing about this time. If Sluice ran then, start <code>sluice ui</code> with
+        a longer <code>--past</code>.{' '}
+        <button type="button" onClick={() => go({ atMs: beginsMs, speed: 0 })}>
+          Go to {momentOf(beginsMs)}
+        </button>
+      </p>
+    </main>
+  );
+}
+
+function Cluster({ model, place, go }: Props) {
+  const planned = isPlan(place);
+  const plan = useAnswer<PlanAnswer>(planned ? 'plan' : '', [
+    ...changesOf(place),
+    ['sentences', ''],
+  ]);
+  const { answer } = plan;
+  const shown = useMemo(() => answer && withPlan(model, answer), [model, answer]);
+  return (
+    <>
+      {planned && <PlanBanner plan={plan} place={place} go={go} />}
+      <main id="map" tabIndex={-1}>
+        {!planned && (
+          <div class="summaries">
+            <RoutingSummary routing={model.routing} />
+            <Headroom />
+          </div>
+        )}
+        {answer && <PlannedTroubles plan={answer} go={go} />}
+        {answer && <PlannedMoves plan={answer} go={go} />}
+        <Troubles model={model} go={go} />
+        <ClusterMap model={model} planned={shown} place={place} go={go} />
+        <Routing routing={model.routing} plan={answer} go={go} />
+      </main>
+      {!isSnapshot(model) && <Events model={model} place={place} go={go} />}
+      {place.on !== '' && <Details model={model} planned={shown} place={place} go={go} />}
+    </>
   );
 }

@@ -1,5 +1,5 @@
 /** Sentences that end with a command, and the button that copies a text. */
-import { lastCommandOf } from '../../../core/shell.ts';
+import { lastCommandOf, placeholdersIn } from '../../../core/shell.ts';
 import { useState } from './preact.ts';
 import { useShortNames } from './short-names.ts';
 
@@ -19,6 +19,17 @@ export function Advice({ text }: { readonly text: string }) {
 
 /** The names of nodes stay whole here, because the command needs them. */
 function Command({ command }: { readonly command: string }) {
+  const placeholders = placeholdersIn(command);
+  // Only a command that runs as it is can be copied with a click.
+  if (placeholders.length > 0)
+    return (
+      <>
+        <span class="command">
+          <code>{command}</code>
+        </span>{' '}
+        <i>You must choose {placeholders.join(' and ')} yourself.</i>
+      </>
+    );
   return (
     <span class="command">
       <code>{command}</code> <CopyButton title="Copy" textOf={() => command} />

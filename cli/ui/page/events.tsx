@@ -1,11 +1,11 @@
 /** What happened until the time that is shown: the incidents, then the single events. */
 import type { TimelineAnswer, TimelineEvent } from '../wire.ts';
-import { useLast } from './data/cluster.ts';
+import { useAnswer, useLast } from './data/answers.ts';
 import type { Model } from './data/model.ts';
 import type { Go, Place } from './data/place.ts';
-import { useTimeline } from './data/timeline.ts';
 import { Incidents } from './incidents.tsx';
 import { useState } from './preact.ts';
+import { Renewing } from './renewing.tsx';
 import { useShortNames } from './short-names.ts';
 import { placeOfEvent, titleOf } from './why.tsx';
 import { clockOf, count, dayOf, momentOf } from './words.ts';
@@ -22,7 +22,7 @@ const names = { worse: 'worse', better: 'better', moved: 'moved', changed: 'chan
 /** While something is selected it is only hidden, so that its open entries stay open. */
 export function Events({ model, place, go }: Props) {
   const isHidden = place.on !== '';
-  const { answer, error } = useTimeline(model, place, isHidden ? undefined : []);
+  const { answer, error, isStale } = useAnswer<TimelineAnswer>(isHidden ? '' : 'timeline');
   const shown = useLast(answer);
   const [chosen, choose] = useState<boolean | undefined>(undefined);
   const hasEvents = chosen ?? shown?.incidents.length === 0;
@@ -31,6 +31,7 @@ export function Events({ model, place, go }: Props) {
       <h2 id="events">
         {place.atMs === undefined ? 'What happened' : `Until ${clockOf(model.atMs)}`}
       </h2>
+      <Renewing isStale={isStale} />
       {error !== undefined && <p class="bad">This list is not up to date: {error}</p>}
       {shown !== undefined && (
         <>

@@ -10,20 +10,18 @@ type HitAddress = MapIncident['addresses'][number];
 type HitSession = MapIncident['sessions'][number];
 
 interface Props {
-  /** The newest is first. */
+  /** The one with the newest trouble is first. */
   readonly incidents: readonly MapIncident[];
   /** The first entry is open from the start. */
   readonly opensFirst?: boolean;
   readonly go: Go;
 }
 
-/** Those that go on come first. */
 export function Incidents({ incidents, opensFirst = false, go }: Props) {
   if (incidents.length === 0) return null;
-  const sorted = incidents.toSorted((a, b) => Number('end' in a) - Number('end' in b));
   return (
     <ol class="incidents">
-      {sorted.map((incident, index) => (
+      {incidents.map((incident, index) => (
         <Entry
           key={`${incident.start} ${incident.cause} ${incident.objects[0]}`}
           incident={incident}
@@ -44,11 +42,15 @@ interface EntryProps {
 function Entry({ incident, startsOpen, go }: EntryProps) {
   const short = useShortNames();
   const [isOpen, setOpen] = useState(startsOpen);
-  const { start, end, summary } = incident;
+  const { start, lastStart, end, summary } = incident;
+  const [first, last] = [momentOf(Date.parse(start)), momentOf(Date.parse(lastStart))];
   return (
     <li class={end === undefined ? 'incident ongoing' : 'incident'}>
       <button type="button" class="fold" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-        <time dateTime={start}>{momentOf(Date.parse(start))}</time>{' '}
+        <span>
+          <time dateTime={lastStart}>{last}</time>
+          {first !== last && <span class="note"> (first at {first})</span>}
+        </span>{' '}
         <span class="outcome">
           {end === undefined ? '▲ ongoing' : `ended ${momentOf(Date.parse(end))}`}
         </span>{' '}

@@ -6,7 +6,7 @@ import { isDown, isSnapshot, type Model } from './data/model.ts';
 import { NodeCard } from './node-card.tsx';
 import { adding, type Place, type Go } from './data/place.ts';
 import { pure, useMemo, useState } from './preact.ts';
-import { count } from './words.ts';
+import { count, loadText } from './words.ts';
 
 /** A group with more nodes is shown as one square for each node, until it is opened. */
 const MOST_CARDS = 60;
@@ -17,12 +17,16 @@ const MAX_LISTED = 60;
 
 interface Props {
   readonly model: Model;
+  /** The model as a plan would leave it. */
+  readonly planned: Model | undefined;
   readonly place: Place;
   readonly go: Go;
 }
 
-export function ClusterMap({ model, place, go }: Props) {
-  const { nodes, addresses } = model;
+export function ClusterMap({ model, planned, place, go }: Props) {
+  const { nodes, addresses } = planned ?? model;
+  const today = planned && model.addresses;
+  const drains = useMemo(() => drainsOf(model), [model.verdict, model.routing]);
   // Cards are drawn anew when what they say about the last minute may have changed.
   const atMs = Math.floor(model.atMs / 10_000) * 10_000;
   const keys = useMemo(() => groupKeys(nodes), [nodes]);
@@ -48,7 +52,9 @@ export function ClusterMap({ model, place, go }: Props) {
             </select>
           </label>
         )}
-        {(isLarge || !isSnapshot(model)) && <Legend isLarge={isLarge} />}
+        {(isLarge || planned || !isSnapshot(model)) && (
+          <Legend isLarge={isLarge} isPlan={!!planned} />
+        )}
       </div>
       <div class={isLarge ? 'groups large' : 'groups'}>
         {groups.map((group) => (
@@ -56,6 +62,8 @@ export function ClusterMap({ model, place, go }: Props) {
             key={group.name}
             group={group}
             addresses={addresses}
+            today={today}
+            drains={drains}
             atMs={atMs}
             isCompact={isCompact}
             isZone={by === ZONE && group.name !== ''}
@@ -69,7 +77,17 @@ export function ClusterMap({ model, place, go }: Props) {
   );
 }
 
-function Legend({ isLarge }: { readonly isLarge: boolean }) {
+/** The words for drained nodes that still do some work, by node. */
+function drainsOf({ verdict, routing }: Model): ReadonlyMap<string, string> {
+  const routers = (routing?.config?.drains ?? []).filter(({ state }) => state !== 'Withdrawn');
+  const unfinished = verdict.problems.filter(({ reason }) => reason === 'DrainNotFinished');
+  return new Map([
+    ...routers.map(({ node }) => [node, 'draining, still routes'] as const),
+    ...unfinished.map(({ object }) => [object.slice('node/'.length), 'draining'] as const),
+  ]);
+}
+
+function Legend({ isLarge, isPlan }: { readonly isLarge: boolean; readonly isPlan: boolean }) {
   return (
     <ul class="legend" aria-label="Legend">
       {isLarge && (
@@ -79,7 +97,7 @@ function Legend({ isLarge }: { readonly isLarge: boolean }) {
         </li>
       )}
       <li>
-        <i class="mark moved">←</i> moved in the last minute
+        <i class="mark moved">←</i> {isPlan ? 'would move here' : 'moved in the last minute'}
       </li>
       <li>
         <i class="mark late">…</i> not written to the cluster yet
@@ -94,6 +112,9 @@ function Legend({ isLarge }: { readonly isLarge: boolean }) {
 interface GroupProps {
   readonly group: Group;
   readonly addresses: Model['addresses'];
+  /** During a plan: where the addresses are without it. */
+  readonly today: Model['addresses'] | undefined;
+  readonly drains: ReadonlyMap<string, string>;
   readonly atMs: number;
   readonly isCompact: boolean;
   readonly isZone: boolean;
@@ -102,12 +123,14 @@ interface GroupProps {
   readonly go: Go;
 }
 
-function GroupBox({ group, addresses, atMs, isCompact, isZone, selected, lost, go }: GroupProps) {
+function GroupBox(props: GroupProps) {
+  const { group, addresses, today, drains, atMs, isCompact, isZone, selected, lost, go } = props;
   const { name, nodes } = group;
   const [shown, setShown] = useState(0);
   const isLarge = nodes.length > MOST_CARDS;
   const down = nodes.filter(isDown);
-  const total = nodes.reduce((sum, node) => sum + (addresses.get(node.name)?.length ?? 0), 0);
+  const totalOf = (lists: Model['addresses']): number =>
+    nodes.reduce((sum, node) => sum + (lists.get(node.name)?.length ?? 0), 0);
   const cards = isLarge ? (shown > 0 ? nodes.slice(0, shown) : down.slice(0, 12)) : nodes;
   // Azure's zones are numbers.
   const title = name === '' ? 'Other nodes' : isZone && /^\d+$/.test(name) ? `Zone ${name}` : name;
@@ -120,7 +143,7 @@ function GroupBox({ group, addresses, atMs, isCompact, isZone, selected, lost, g
         <p>
           {isLarge && `${count(nodes.length, 'node')}, `}
           {/\d$/.test(title) && !isLarge && '· '}
-          {count(total, 'address', 'addresses')}
+          {loadText(totalOf(today ?? addresses), totalOf(addresses))}
           {isLarge && down.length > 0 && <b class="bad"> ▲ {down.length} down</b>}
         </p>
         {isZone && (
@@ -145,6 +168,8 @@ function GroupBox({ group, addresses, atMs, isCompact, isZone, selected, lost, g
             key={node.name}
             node={node}
             addresses={addresses.get(node.name)}
+            loadToday={today && (today.get(node.name)?.length ?? 0)}
+            drain={drains.get(node.name)}
             atMs={atMs}
             selected={
               selected.startsWith('egressip/') || selected === `node/${node.name}` ? selected : ''

@@ -1,12 +1,15 @@
 /** The EgressIPs of a namespace: the answer of `sluice why namespace/NAME`. */
-import { useAnswer } from './data/cluster.ts';
+import type { ProblemRecord } from '../wire.ts';
+import { Advice } from './command.tsx';
+import { useAnswer } from './data/answers.ts';
 import { keyOf } from './data/model.ts';
-import type { Go, Place } from './data/place.ts';
-import { useNow } from './now.ts';
+import type { Go } from './data/place.ts';
+import { Renewing } from './renewing.tsx';
 
 interface NamespaceAnswer {
   readonly summary: string;
   readonly fine: boolean;
+  readonly findings?: readonly ProblemRecord[];
   readonly egressIPs: readonly Serving[];
   readonly nearMisses: readonly { readonly egressIP: string; readonly because: string }[];
 }
@@ -19,27 +22,24 @@ interface Serving {
 
 interface Props {
   readonly name: string;
-  readonly place: Place;
   readonly go: Go;
 }
 
-/** No update of the map tells of a changed label, so it asks again this often. */
-const AGAIN_MS = 3_000;
-
-export function NamespaceDetails({ name, place: { atMs }, go }: Props) {
-  const nowMs = useNow(AGAIN_MS);
-  const at = atMs === undefined ? [] : ([['at', Math.round(atMs)]] as const);
-  const { answer, error } = useAnswer<NamespaceAnswer>(
-    'why',
-    [['target', `namespace/${name}`], ...at],
-    atMs ?? nowMs,
-  );
+export function NamespaceDetails({ name, go }: Props) {
+  const about = [['target', `namespace/${name}`]] as const;
+  const { answer, error, isStale } = useAnswer<NamespaceAnswer>('why', about);
   if (error !== undefined) return <p class="warning">{error}</p>;
   if (answer === undefined) return <p class="note">Looking at each EgressIP …</p>;
-  const { summary, fine, egressIPs, nearMisses } = answer;
+  const { summary, fine, egressIPs, nearMisses, findings = [] } = answer;
   return (
     <>
+      <Renewing isStale={isStale} />
       <p class={fine ? 'answer' : 'answer bad'}>{summary}</p>
+      {findings.map(({ cause, remedy }) => (
+        <p class="advice">
+          {cause}. <b>To do:</b> <Advice text={remedy} />
+        </p>
+      ))}
       {nearMisses.length > 0 && <h3>Near misses</h3>}
       <ul class="events">
         {egressIPs.flatMap(({ name: egressIP, podSelector, addresses }) =>

@@ -2,11 +2,11 @@
 import type { Go } from './data/place.ts';
 import type { MapNode } from '../wire.ts';
 import { isDown, keyOf, type Placed } from './data/model.ts';
-import { pure } from './preact.ts';
+import { pure, useState } from './preact.ts';
 import { useShortNames } from './short-names.ts';
-import { count } from './words.ts';
+import { grouped, loadText } from './words.ts';
 
-/** A node hosts a few addresses; the rest is counted. */
+/** A node hosts a few addresses; the rest is shown on demand. */
 const MOST_ADDRESSES = 40;
 /** A compact card shows this many of the addresses that move. */
 const MAX_MOVING = 3;
@@ -25,6 +25,10 @@ const states: Partial<Record<MapNode['condition'], string>> = {
 interface Props {
   readonly node: MapNode;
   readonly addresses: readonly Placed[] | undefined;
+  /** During a plan: how many addresses it has without the plan. */
+  readonly loadToday: number | undefined;
+  /** What a drain has not achieved yet. */
+  readonly drain: string | undefined;
   readonly atMs: number;
   /** What is explained, if it may be here. */
   readonly selected: string;
@@ -37,21 +41,29 @@ interface Props {
 
 export const NodeCard = pure((props: Props) => <Card {...props} />);
 
-function Card({ node, addresses = [], atMs, selected, lost, isCompact, go }: Props) {
+function Card(props: Props) {
+  const { node, addresses = [], loadToday, drain, atMs, selected, lost, isCompact, go } = props;
+  const [isWhole, setWhole] = useState(false);
   const short = useShortNames();
   const { name, condition, drainReason } = node;
   const on = `node/${name}`;
   const isBad = isDown(node);
-  const leaves = drainReason !== '' ? 'draining' : node.cordoned && 'cordoned';
+  const leaves = drainReason !== '' ? (drain ?? 'drained') : node.cordoned && 'cordoned';
   const state = (!isBad && leaves) || (states[condition] ?? condition);
   const kind = lost ? 'lost' : isBad ? 'bad' : addresses.length === 0 ? 'free' : '';
   const isChosen = ({ egressIP, address }: Placed): boolean =>
     keyOf(egressIP, address) === selected;
   const isOpen = !isCompact || selected === on || addresses.some(isChosen);
-  const listed = isOpen
-    ? addresses.slice(0, MOST_ADDRESSES)
-    : addresses.filter((placed) => changeOf(placed, atMs) !== '').slice(0, MAX_MOVING);
-  const load = isCompact && addresses.length > 0 && count(addresses.length, 'address', 'addresses');
+  const change = (placed: Placed): string => changeOf(placed, atMs, loadToday !== undefined);
+  const planned = addresses.filter((placed) => placed.planned);
+  const all = [...planned, ...addresses.filter((placed) => !placed.planned)];
+  const some = isOpen
+    ? all.filter((placed, index) => index < MOST_ADDRESSES || isChosen(placed))
+    : all.filter((placed) => change(placed) !== '').slice(0, MAX_MOVING);
+  const listed = isWhole ? all : some;
+  const unlistedMoves = planned.length - some.filter((placed) => placed.planned).length;
+  const today = loadToday ?? addresses.length;
+  const load = isCompact && today + addresses.length > 0 && loadText(today, addresses.length);
   const mark = lost ? 'would be lost' : [state, load].filter(Boolean).join(', ');
   return (
     <li class={`node ${kind}`}>
@@ -69,7 +81,7 @@ function Card({ node, addresses = [], atMs, selected, lost, isCompact, go }: Pro
           <Address
             key={keyOf(one.egressIP, one.address)}
             one={one}
-            atMs={atMs}
+            kind={change(one)}
             selected={selected}
             go={go}
           />
@@ -89,13 +101,20 @@ function Card({ node, addresses = [], atMs, selected, lost, isCompact, go }: Pro
             ▲ its loss stops Sluice
           </li>
         )}
-        {listed.length > 0 && addresses.length > listed.length && (
-          <li class="rest">and {addresses.length - listed.length} more</li>
+        {some.length > 0 && all.length > some.length && (
+          <li>
+            <button type="button" class="quiet" onClick={() => setWhole(!isWhole)}>
+              {isWhole ? 'Show fewer' : restText(all.length - some.length, unlistedMoves)}
+            </button>
+          </li>
         )}
       </ul>
     </li>
   );
 }
+
+const restText = (rest: number, moves: number): string =>
+  moves > 0 ? `and ${grouped(moves)} more would move here` : `and ${grouped(rest)} more`;
 
 function labelText({ action, written, fine }: NonNullable<MapNode['label']>): string {
   if (!fine) return '▲ trouble with its label';
@@ -105,23 +124,25 @@ function labelText({ action, written, fine }: NonNullable<MapNode['label']>): st
 
 interface AddressProps {
   readonly one: Placed;
-  readonly atMs: number;
+  /** From `changeOf`. */
+  readonly kind: string;
   readonly selected: string;
   readonly go: Go;
 }
 
-function changeOf({ node, statusNode, previous, sinceMs, planned }: Placed, atMs: number): string {
+/** During a plan, a real move is not marked, because it would look like a planned one. */
+function changeOf(placed: Placed, atMs: number, isPlan: boolean): string {
+  const { node, statusNode, previous, sinceMs, planned } = placed;
   // In shadow mode this stays so, and is no trouble.
   const isUnwritten = node !== statusNode && atMs - sinceMs > WRITE_MS;
-  const isRecent = previous !== '' && atMs - sinceMs < RECENT_MS;
+  const isRecent = !isPlan && previous !== '' && atMs - sinceMs < RECENT_MS;
   return planned ? 'planned' : isUnwritten ? 'late' : isRecent ? 'moved' : '';
 }
 
-function Address({ one, atMs, selected, go }: AddressProps) {
+function Address({ one, kind, selected, go }: AddressProps) {
   const { egressIP, address, statusNode, previous } = one;
   const short = useShortNames();
   const key = keyOf(egressIP, address);
-  const kind = changeOf(one, atMs);
   const where = statusNode === '' ? 'not written yet' : `still on ${short(statusNode)}`;
   return (
     <li>

@@ -1,10 +1,11 @@
 /** A node: its condition, what it has lost, its labels, and what would happen without it. */
-import { useAnswer, useLast } from './data/cluster.ts';
+import type { TimelineAnswer } from '../wire.ts';
+import { type Answered, useAnswer } from './data/answers.ts';
 import { isSnapshot, type Model } from './data/model.ts';
 import { adding, type Place, type Go } from './data/place.ts';
-import { useTimeline } from './data/timeline.ts';
 import { Incidents } from './incidents.tsx';
 import { useState } from './preact.ts';
+import { Renewing } from './renewing.tsx';
 import { useShortNames } from './short-names.ts';
 import { type CauseRow, Causes } from './why.tsx';
 import { count } from './words.ts';
@@ -14,6 +15,8 @@ const MAX_INCIDENTS: number = 5;
 interface Props {
   readonly name: string;
   readonly model: Model;
+  /** The model as a plan would leave it. */
+  readonly planned: Model | undefined;
   readonly place: Place;
   readonly go: Go;
 }
@@ -23,25 +26,33 @@ interface HistoryRow extends CauseRow {
   readonly object: string;
 }
 
-export function NodeDetails({ name, model, place, go }: Props) {
+/** As `sluice why node/NAME -o json` prints it. */
+interface NodeAnswer {
+  /** The first one is the answer, and the others are remarks. */
+  readonly sentences?: readonly string[];
+}
+
+export function NodeDetails({ name, model, planned, place, go }: Props) {
   const short = useShortNames();
   const node = model.nodes.get(name);
-  const addresses = [...model.addresses.values()]
-    .flat()
-    .filter((one) => one.node === name || one.statusNode === name);
-  const at = place.atMs === undefined ? [] : ([['at', Math.round(place.atMs)]] as const);
-  const { answer = [] } = useAnswer<readonly HistoryRow[]>(
-    isSnapshot(model) ? '' : 'history',
-    [['object', `node/${name}`], ...at],
-    node,
-  );
-  const own = answer.filter(({ object }) => !object.startsWith('egressip/'));
+  const object = `node/${name}`;
+  const why = useAnswer<NodeAnswer>(node === undefined ? '' : 'why', [
+    ['target', object],
+    ['sentences', ''],
+  ]);
+  const history = useAnswer<readonly HistoryRow[]>(isSnapshot(model) ? '' : 'history', [
+    ['object', object],
+  ]);
+  const timeline = useAnswer<TimelineAnswer>(isSnapshot(model) ? '' : 'timeline', [['node', name]]);
+  const [head = 'Looking at the node …', ...remarks] = why.answer?.sentences ?? [];
+  const plannedLoad = planned && (planned.addresses.get(name)?.length ?? 0);
+  const own = (history.answer ?? []).filter((one) => !one.object.startsWith('egressip/'));
   const events = own.slice(-12).toReversed();
   const rows = events.map((one) => {
-    const [kind, object] = one.object.split('/');
-    return { ...one, kind: kind ?? '', name: object ?? '' };
+    const [kind = '', subject = ''] = one.object.split('/');
+    return { ...one, kind, name: subject };
   });
-  const losses = !isSnapshot(model) && <Losses name={name} model={model} place={place} go={go} />;
+  const losses = <Losses timeline={timeline} go={go} />;
   if (node === undefined)
     return (
       <>
@@ -51,15 +62,19 @@ export function NodeDetails({ name, model, place, go }: Props) {
     );
   return (
     <>
+      <Renewing isStale={why.isStale || history.isStale || timeline.isStale} />
+      {/* The command knows only the nodes that egress IPs or BGP routing use. */}
       <p class="answer">
-        {node.condition}
-        {node.probe !== '' && `: ${node.probe}`}
-        {node.drainReason !== '' && `, draining`}
-        {node.cordoned && ', cordoned'}. It hosts {addresses.length || 'no'}{' '}
-        {addresses.length === 1 ? 'address' : 'addresses'}.
-        {node.problems !== undefined && ` ${node.problems.join('; ')}.`}
-        {node.label !== undefined && ` ${node.label.text}.`}
+        {short(why.error === undefined ? head : `${node.condition}; ${why.error}`)}
       </p>
+      {[...remarks, ...(node.problems ?? [])].map((text) => (
+        <p class="remark">{short(text)}</p>
+      ))}
+      {plannedLoad !== undefined && (
+        <p class="planned-load">
+          With the plan it would host {count(plannedLoad, 'address', 'addresses')}.
+        </p>
+      )}
       {losses}
       <div class="advice">
         <h3>What if …</h3>
@@ -91,9 +106,15 @@ export function NodeDetails({ name, model, place, go }: Props) {
   );
 }
 
-function Losses({ name, model, place, go }: Props) {
-  const { answer, error } = useTimeline(model, place, [['node', name]]);
-  const { incidents = [], moreIncidents = 0 } = useLast(answer) ?? {};
+function Losses({
+  timeline,
+  go,
+}: {
+  readonly timeline: Answered<TimelineAnswer>;
+  readonly go: Go;
+}) {
+  const { answer, error } = timeline;
+  const { incidents = [], moreIncidents = 0 } = answer ?? {};
   if (error !== undefined) return <p class="bad">What it has lost is unknown: {error}</p>;
   if (incidents.length === 0) return null;
   const more = Math.max(0, incidents.length - MAX_INCIDENTS) + moreIncidents;
@@ -106,7 +127,7 @@ function Losses({ name, model, place, go }: Props) {
   );
 }
 
-function LabelForm({ name, place, go }: Omit<Props, 'model'>) {
+function LabelForm({ name, place, go }: Omit<Props, 'model' | 'planned'>) {
   const [text, setText] = useState('');
   const submit = (event: Event): void => {
     event.preventDefault();

@@ -1,47 +1,40 @@
 /** BGP: the routers of each zone with their sessions, and the networks that are advertised. */
 import { configTopic, idOf, routingTopic } from '../../../core/events/apis.ts';
-import type { BgpReport } from '../wire.ts';
+import type { RoutingUpdate } from '../wire.ts';
 import type { Go } from './data/place.ts';
-import type { PlanAnswer } from './plan.tsx';
+import type { PlanAnswer } from './data/plan.ts';
 import { useShortNames } from './short-names.ts';
-import { count } from './words.ts';
 
-type Config = NonNullable<BgpReport['config']>;
+type Config = NonNullable<RoutingUpdate['config']>;
 type Session = Config['zones'][number]['sessions'][number];
 
 interface Props {
-  readonly routing: BgpReport | null;
+  readonly routing: RoutingUpdate | null;
   readonly plan: PlanAnswer | undefined;
   readonly go: Go;
 }
 
 /** One line above the map, which may be many screens long. */
 export function RoutingSummary({ routing }: Pick<Props, 'routing'>) {
-  if (routing?.config === undefined) return null;
-  const { phase, zones, sessionsReported } = routing.config;
-  const sessions = zones.flatMap((zone) => zone.sessions);
-  const up = sessions.filter(({ state }) => state === 'established').length;
+  if (routing === null) return null;
+  const { config, routings, summary } = routing;
+  const isFine =
+    config !== undefined && [config, ...routings].every(({ phase }) => phase === 'Ready');
   const show = (): void => document.querySelector('#routing')?.scrollIntoView();
   return (
     <p class="routing-summary">
       <button type="button" class="quiet" onClick={show}>
         BGP
       </button>{' '}
-      <Phase phase={phase} />,{' '}
-      {sessionsReported ? (
-        <span class={up < sessions.length ? 'bad' : ''}>
-          {up} of {count(sessions.length, 'session')} up
-        </span>
-      ) : (
-        'sessions not reported'
-      )}
+      <span class={isFine ? '' : 'bad'}>{summary}</span>
     </p>
   );
 }
 
 export function Routing({ routing, plan, go }: Props) {
   if (routing === null) return null;
-  const { config, routings } = routing;
+  const { config, routings, sessionTexts } = routing;
+  const drained = new Set(config?.drains?.map(({ node }) => node));
   const closing = new Set(plan?.routing?.sessions.map((one) => `${one.node} ${one.neighbor}`));
   return (
     <section class="routing" aria-labelledby="routing">
@@ -69,8 +62,24 @@ export function Routing({ routing, plan, go }: Props) {
             <ul class="sessions">
               {sessions.map((one) => {
                 const key = `${one.node} ${one.address}`;
-                const row = { closes: closing.has(key), isReported: config.sessionsReported, go };
-                return <SessionRow key={key} session={one} {...row} />;
+                const isFine = one.state === 'established' || !config.sessionsReported;
+                return (
+                  <SessionRow
+                    key={key}
+                    session={one}
+                    text={sessionTexts[key] ?? ''}
+                    tone={
+                      closing.has(key)
+                        ? 'closes'
+                        : !isFine
+                          ? 'bad'
+                          : drained.has(one.node)
+                            ? 'mild'
+                            : ''
+                    }
+                    go={go}
+                  />
+                );
               })}
             </ul>
           </section>
@@ -103,23 +112,20 @@ const asnsOf = (sessions: readonly Session[]): string =>
 
 interface SessionProps {
   readonly session: Session;
-  /** The plan would close it. */
-  readonly closes: boolean;
-  /** The cluster reports the states of sessions. */
-  readonly isReported: boolean;
+  /** What `sluice status` says of it. */
+  readonly text: string;
+  /** `closes` = the plan would close it; `mild` = its router is drained. */
+  readonly tone: '' | 'mild' | 'bad' | 'closes';
   readonly go: Go;
 }
 
-function SessionRow({ session, closes, isReported, go }: SessionProps) {
-  const { node, address, state, bgp } = session;
+function SessionRow({ session, text, tone, go }: SessionProps) {
+  const { node, address, state } = session;
   const short = useShortNames();
-  const isUp = state === 'established' && !closes;
-  const isFine = isUp || (!isReported && state === 'missing' && !closes);
-  const fine = isUp ? 'established' : 'not reported';
-  const trouble =
-    state === 'down' ? `down (${bgp})` : state.replace('stale', 'unknown: node or FRR is down');
+  const isUp = state === 'established' && tone === '';
+  const isBad = tone === 'bad' || tone === 'closes';
   return (
-    <li class={isFine ? '' : 'bad'}>
+    <li class={isBad ? 'bad' : tone}>
       {node === '' ? (
         'no router node'
       ) : (
@@ -128,7 +134,7 @@ function SessionRow({ session, closes, isReported, go }: SessionProps) {
         </button>
       )}{' '}
       <span aria-hidden="true">{isUp ? '━━' : '╍ ╍'}</span> <span class="ip">{address}</span>{' '}
-      {isFine ? fine : <b>▲ {closes ? 'would close' : trouble}</b>}
+      {isBad ? <b>▲ {tone === 'closes' ? 'would close' : text}</b> : text}
     </li>
   );
 }

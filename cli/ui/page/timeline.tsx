@@ -1,10 +1,10 @@
 /** The band of time: how much was wrong, and a handle to go back and to play. */
-import type { Span, TimelineAnswer } from '../wire.ts';
+import type { BandAnswer, Span } from '../wire.ts';
 import { CopyButton } from './command.tsx';
-import { useAnswer, useLast } from './data/cluster.ts';
+import { useAnswer, useLast } from './data/answers.ts';
 import type { Model } from './data/model.ts';
-import type { Go, Place } from './data/place.ts';
-import { pure, useEffect, useState } from './preact.ts';
+import { type Go, hashOf, type Place } from './data/place.ts';
+import { pure, useEffect, useMemo, useState } from './preact.ts';
 import { useNow } from './now.ts';
 import { clockOf, dayOf } from './words.ts';
 
@@ -44,11 +44,12 @@ export function Timeline({ model, place, go }: Props) {
   // A link can lead to a time before the band.
   const toMs = shownMs < nowMs - lengthMs ? shownMs + lengthMs / 2 : nowMs;
   const fromMs = toMs - lengthMs;
-  const { answer } = useAnswer<TimelineAnswer>('timeline', [
-    ['from', Math.round(fromMs)],
-    ['to', Math.round(toMs)],
-    ['incidents', 'false'],
-  ]);
+  const { answer } = useAnswer<BandAnswer>('band', [['length', lengthMs]]);
+  const band = useLast(answer);
+  const spans = useMemo(
+    () => band && spansFrom(band, fromMs, stepMs, model.live),
+    [band, fromMs, stepMs, model.live],
+  );
   // A young log would be a sliver of an hour.
   useEffect(() => {
     if (answer === undefined || fittingMs !== undefined) return;
@@ -67,9 +68,10 @@ export function Timeline({ model, place, go }: Props) {
         lengthMs={lengthMs}
         setLength={setLength}
         shownMs={atMs === undefined ? fromMs : shownMs}
+        linkOf={() => linkTo({ ...place, atMs: model.live ? Date.now() : model.atMs })}
       />
       <div class="band">
-        <Band spans={useLast(answer)?.spans} />
+        <Band spans={spans} />
         <input
           type="range"
           aria-label="Time"
@@ -100,9 +102,10 @@ interface ControlsProps {
   readonly shownMs: number;
   readonly lengthMs: number;
   readonly setLength: (ms: number) => void;
+  readonly linkOf: () => string;
 }
 
-function Controls({ place: { speed }, go, shownMs, lengthMs, setLength }: ControlsProps) {
+function Controls({ place: { speed }, go, shownMs, lengthMs, setLength, linkOf }: ControlsProps) {
   const [rate, setRate] = useState(10);
   const isPlaying = speed > 0;
   const changeRate = (next: number): void => {
@@ -137,18 +140,23 @@ function Controls({ place: { speed }, go, shownMs, lengthMs, setLength }: Contro
           ))}
         </select>
       </label>
-      <CopyButton title="Copy link" textOf={linkToPlace} />
+      <CopyButton title="Copy link" textOf={linkOf} />
     </div>
   );
 }
 
-/** The link contains place and time; while the page is live, the present time. */
-function linkToPlace(): string {
-  const url = new URL(location.href);
-  const query = new URLSearchParams(url.hash.slice(1));
-  if (!query.has('at')) query.set('at', new Date().toISOString());
-  url.hash = String(query);
-  return url.href;
+const linkTo = (place: Place): string => new URL(hashOf(place), location.href).href;
+
+const EMPTY: Span = { fromMs: 0, unassigned: 0, nodesDown: 0, sessionsDown: 0, moves: 0 };
+
+/** Moves the band on without a question: while the page is live, no news means no change. */
+function spansFrom(band: BandAnswer, fromMs: number, stepMs: number, isLive: boolean): Span[] {
+  const spanMs = (band.toMs - band.fromMs) / band.spans.length;
+  const later = isLive ? { ...EMPTY, ...band.spans.at(-1), moves: 0 } : EMPTY;
+  return Array.from({ length: STEPS }, (_, step) => {
+    const index = Math.round((fromMs + step * stepMs - band.fromMs) / spanMs);
+    return band.spans[index] ?? (index < 0 ? EMPTY : later);
+  });
 }
 
 const HEIGHT = 40;

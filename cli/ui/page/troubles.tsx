@@ -1,11 +1,14 @@
 /** What is wrong, before everything else. */
 import { isConfigTopic } from '../../../core/events/apis.ts';
 import { splitAtOffer } from '../../../core/shell.ts';
-import type { CauseUpdate } from '../wire.ts';
+import type { AdviceAnswer, CauseUpdate, ProblemRecord } from '../wire.ts';
 import { Advice } from './command.tsx';
+import { useAnswer } from './data/answers.ts';
 import type { Go } from './data/place.ts';
-import { keyOf, type Model, type Placed } from './data/model.ts';
+import { keyOf, type Model } from './data/model.ts';
+import type { PlanAnswer } from './data/plan.ts';
 import { useState } from './preact.ts';
+import { Renewing } from './renewing.tsx';
 import { age } from '../../shared/time.ts';
 import { shownName } from './why.tsx';
 import { useShortNames } from './short-names.ts';
@@ -16,23 +19,18 @@ const FEW = 12;
 /** A longer reason needs more room. */
 const MOST_BRIEF = 40;
 const MAX_EFFECTS = 100;
+/** So few of the affected objects are named without a click. */
+const MAX_NAMED: number = 3;
 
 const isLong = (text: string): boolean => text.length > MOST_BRIEF;
-
-interface Props {
-  readonly model: Model;
-  /** A plan is shown, not what is. */
-  readonly planned: boolean;
-  /** For the loss of a zone: the EgressIPs that would keep no address. */
-  readonly withoutAddress: readonly string[] | undefined;
-  readonly go: Go;
-}
 
 interface Row {
   readonly on: string;
   readonly what: string;
   readonly who: string;
   readonly why: string;
+  /** What `sluice why` advises. It may quote a tenant's text, so it is never a command. */
+  readonly advice?: string | undefined;
   readonly remedy?: string;
   /** The last clause of the cause, with a command. It may do harm, so it follows the remedy. */
   readonly offer?: string;
@@ -41,45 +39,68 @@ interface Row {
   readonly group?: Pick<CauseUpdate, 'count' | 'effects'>;
 }
 
-export function Troubles({ model, planned, withoutAddress, go }: Props) {
+export function Troubles({ model, go }: { readonly model: Model; readonly go: Go }) {
+  const keys = model.verdict.causes.slice(0, FEW).flatMap(({ unassigned }) => unassigned ?? []);
+  const about = keys.map((key) => ['about', key] as const);
+  const { answer, isStale } = useAnswer<AdviceAnswer>(keys.length === 0 ? '' : 'advice', about);
+  const rows = rowsOf(model, answer ?? {});
+  return <Cards title="Needs attention" rows={rows} atMs={model.atMs} isStale={isStale} go={go} />;
+}
+
+/** Only what the plan causes. */
+export function PlannedTroubles({ plan, go }: { readonly plan: PlanAnswer; readonly go: Go }) {
+  const others = plan.problems.filter(({ reason }) => reason !== 'NoNode').map(plannedRow);
+  return (
+    <Cards title="The plan would cause" isPlan rows={[...others, ...lostRows(plan)]} go={go} />
+  );
+}
+
+interface CardsProps {
+  readonly title: string;
+  readonly rows: readonly Row[];
+  readonly atMs?: number;
+  readonly isPlan?: boolean;
+  readonly isStale?: boolean | undefined;
+  readonly go: Go;
+}
+
+function Cards({ title, rows, atMs = 0, isPlan = false, isStale, go }: CardsProps) {
   const short = useShortNames();
   const [all, setAll] = useState(false);
-  const rows = planned ? plannedRows(model, withoutAddress) : rowsOf(model);
   if (rows.length === 0) return null;
   const shown = all ? rows.slice(0, 1_000) : rows.slice(0, FEW);
   return (
-    <section class="troubles" aria-labelledby="troubles">
-      <h2 id="troubles">{planned ? 'Would have no node' : 'Needs attention'}</h2>
+    <section class={isPlan ? 'troubles foreseen' : 'troubles'} aria-label={title}>
+      <h2>{title}</h2>
+      <Renewing isStale={isStale} />
       <ul>
-        {shown.map(({ on, what, who, why, remedy = '', offer = '', sinceMs, isWarning, group }) => (
-          <li
-            key={`${on} ${what} ${why}`}
-            class={`${isLong(why + remedy + offer) ? 'long' : ''} ${isWarning ? 'mild' : ''}`}
-          >
-            <div class="card">
-              <button type="button" onClick={() => go({ on })}>
-                <span class="sign" aria-hidden="true">
-                  ▲
-                </span>
-                <b>{short(what)}</b>
-                <span class="who">{short(who)}</span>
-                {sinceMs > 0 && <span class="since">{age(Math.max(0, model.atMs - sinceMs))}</span>}
-                <span class="why">{short(why)}</span>
-              </button>
-              {remedy !== '' && (
-                <p class="remedy">
-                  <b>To do:</b> <Advice text={remedy} />
-                </p>
-              )}
-              {offer !== '' && (
-                <p class="remedy">
-                  <Advice text={offer} />
-                </p>
-              )}
-            </div>
-            {group && <Effects group={group} go={go} />}
-          </li>
-        ))}
+        {shown.map(
+          ({ on, what, who, why, advice, remedy = '', offer = '', sinceMs, isWarning, group }) => (
+            <li
+              key={`${on} ${what} ${why}`}
+              class={`${isLong(why + remedy + offer) ? 'long' : ''} ${isWarning ? 'mild' : ''}`}
+            >
+              <div class="card">
+                <button type="button" onClick={() => go({ on })}>
+                  <span class="sign" aria-hidden="true">
+                    ▲
+                  </span>
+                  <b>{short(what)}</b>
+                  <span class="who">{short(who)}</span>
+                  {sinceMs > 0 && <span class="since">{age(Math.max(0, atMs - sinceMs))}</span>}
+                  <span class="why">{short(why)}</span>
+                </button>
+                <ToDo row={{ on, advice, remedy }} go={go} />
+                {offer !== '' && (
+                  <p class="remedy">
+                    <Advice text={offer} />
+                  </p>
+                )}
+              </div>
+              {group && <Effects group={group} go={go} />}
+            </li>
+          ),
+        )}
       </ul>
       {rows.length > FEW && (
         <button type="button" class="more" onClick={() => setAll(!all)}>
@@ -90,11 +111,41 @@ export function Troubles({ model, planned, withoutAddress, go }: Props) {
   );
 }
 
-function Effects({ group, go }: Required<Pick<Row, 'group'>> & Pick<Props, 'go'>) {
+/** The page has a panel for what `sluice why` says, so it links to that in place of the command. */
+function ToDo({
+  row,
+  go,
+}: {
+  readonly row: Pick<Row, 'on' | 'advice' | 'remedy'>;
+  readonly go: Go;
+}) {
+  const short = useShortNames();
+  const { advice, remedy = '' } = row;
+  const [reference = '', target] = /(?:^|; )see sluice why (\S+).*$/s.exec(remedy) ?? [];
+  const action = remedy.slice(0, remedy.length - reference.length);
+  if (remedy === '') return null;
+  return (
+    <p class="remedy">
+      <b>To do:</b> <Advice text={action} />
+      {advice !== undefined && `${action === '' ? '' : '. '}${short(advice)}`}
+      {target !== undefined && action === '' && advice === undefined && (
+        <button
+          type="button"
+          class="quiet"
+          onClick={() => go({ on: target.includes('/') ? target : row.on })}
+        >
+          see why, and what would help
+        </button>
+      )}
+    </p>
+  );
+}
+
+function Effects({ group, go }: Required<Pick<Row, 'group'>> & Pick<CardsProps, 'go'>) {
   const short = useShortNames();
   const rest = group.count - group.effects.length;
   return (
-    <details>
+    <details open={group.count <= MAX_NAMED}>
       <summary>Affected</summary>
       {group.effects.map((effect) => (
         <button type="button" class="quiet" onClick={() => go({ on: linkTo(effect) })}>
@@ -109,21 +160,28 @@ function Effects({ group, go }: Required<Pick<Row, 'group'>> & Pick<Props, 'go'>
 const linkTo = ({ object, address }: CauseUpdate['effects'][number]): string =>
   object.startsWith('egressip/') && address !== undefined ? `${object}/${address}` : object;
 
-const addressRow = ({ egressIP, address, reason, sinceMs }: Placed): Row => ({
-  on: keyOf(egressIP, address),
-  what: address,
-  who: egressIP,
-  why: reason,
-  sinceMs,
+/** `sluice why` knows nothing of a plan, so it is no remedy here. */
+const plannedRow = (problem: ProblemRecord): Row => ({
+  on: problem.object.startsWith('component/') ? '' : linkTo(problem),
+  what: titleOf(problem),
+  who: '',
+  why: problem.cause,
+  remedy: problem.remedy.startsWith('see sluice why') ? '' : problem.remedy,
+  sinceMs: 0,
+  isWarning: problem.severity === 'warning',
 });
 
-/** Only what the plan causes. */
-function plannedRows(
-  { addresses }: Model,
-  withoutAddress: Props['withoutAddress'],
-): readonly Row[] {
-  const lost = (addresses.get('') ?? []).filter(({ planned }) => planned);
-  if (withoutAddress === undefined || lost.length <= FEW) return lost.map(addressRow);
+const lostRow = ({ egressIP, address, because }: PlanAnswer['addresses'][number]): Row => ({
+  on: keyOf(egressIP, address),
+  what: address,
+  who: `${egressIP}, no node`,
+  why: because,
+  sinceMs: 0,
+});
+
+function lostRows({ addresses, withoutAddress }: PlanAnswer): readonly Row[] {
+  const lost = addresses.filter(({ what }) => what === 'unassigned');
+  if (withoutAddress === undefined || lost.length <= FEW) return lost.map(lostRow);
   const names = new Set(withoutAddress);
   return [true, false].flatMap((isLast) => {
     const effects = lost
@@ -133,7 +191,7 @@ function plannedRows(
     return {
       on: linkTo(effects[0]),
       what: count(effects.length, 'address', 'addresses'),
-      who: '',
+      who: 'no node',
       why: `of EgressIPs that keep ${isLast ? 'no' : 'another'} address`,
       sinceMs: 0,
       isWarning: !isLast,
@@ -142,9 +200,14 @@ function plannedRows(
   });
 }
 
-const rowsOf = (model: Model): readonly Row[] =>
+const rowsOf = (model: Model, advice: AdviceAnswer): readonly Row[] =>
   model.verdict.causes.map((entry) => {
-    const row = { ...rowOf(model, entry), isWarning: entry.severity === 'warning' };
+    const isWarning = entry.severity === 'warning';
+    const { unassigned = '' } = entry;
+    // A card for several objects must say which one the advice is for.
+    const about = entry.count === 0 ? '' : `${unassigned.split('/').slice(2).join('/')}: `;
+    const own = advice[unassigned];
+    const row = { ...rowOf(model, entry), advice: own && about + own, isWarning };
     if (entry.count === 0) return row;
     if (entry.address === undefined) return { ...row, group: entry };
     // The first address or session is only an example.
@@ -175,7 +238,7 @@ function rowOf({ egressIPs, nodes }: Model, entry: CauseUpdate): Row {
   };
 }
 
-function titleOf({ object, reason }: CauseUpdate): string {
+function titleOf({ object, reason }: ProblemRecord): string {
   // This problem is filed under the watcher, also when NATS is at fault.
   if (reason === 'Unconfirmed') return 'The map is not live';
   const [kind = '', name = ''] = object.split('/');
@@ -189,10 +252,5 @@ function sentencesOf({
 }: CauseUpdate): Pick<Row, 'why' | 'remedy' | 'offer'> {
   // The cause of an EgressIP or a claim may end with a tenant's text, which is never a command.
   const [why, offer] = object.startsWith('egressip') ? [cause, ''] : splitAtOffer(cause);
-  return {
-    why,
-    offer,
-    // A click shows what `sluice why` says.
-    remedy: remedy.startsWith('see sluice why') ? '' : remedy,
-  };
+  return { why, offer, remedy };
 }

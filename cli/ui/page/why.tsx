@@ -2,9 +2,10 @@
 import { isConfigTopic, resourceKinds } from '../../../core/events/apis.ts';
 import { textOfClaimKey } from '../../../core/events/claims.ts';
 import { Advice } from './command.tsx';
-import { useAnswer } from './data/cluster.ts';
+import { useAnswer } from './data/answers.ts';
 import { isSnapshot, type Model } from './data/model.ts';
 import type { Go, Place } from './data/place.ts';
+import { Renewing } from './renewing.tsx';
 import { useShortNames } from './short-names.ts';
 import { clockOf } from './words.ts';
 
@@ -27,6 +28,8 @@ export interface CauseRow {
 interface WhyAnswer {
   readonly summary: string;
   readonly advice: string;
+  /** What its text says beside those two and the tables. */
+  readonly sentences: readonly string[];
   readonly node: string;
   readonly nodes: readonly NodeRow[];
   readonly causes: readonly CauseRow[];
@@ -55,24 +58,31 @@ interface Props {
   readonly target: string;
   readonly address: string | undefined;
   readonly model: Model;
-  readonly place: Place;
   readonly go: Go;
 }
 
-export function Why({ target, address, model, place, go }: Props) {
-  const at = place.atMs === undefined ? [] : ([['at', Math.round(place.atMs)]] as const);
+export function Why({ target, address, model, go }: Props) {
   const about = address === undefined ? [] : ([['address', address]] as const);
-  const { answer, error } = useAnswer<readonly WhyAnswer[] | BgpAnswer | ClaimAnswer>(
+  const { answer, error, isStale } = useAnswer<readonly WhyAnswer[] | BgpAnswer | ClaimAnswer>(
     'why',
-    [['target', target], ...about, ...at],
-    /^egressip(claim|range)/.test(target) ? model : model.egressIPs,
+    [['target', target], ...about, ['sentences', '']],
   );
-  if (error !== undefined) return <p class="warning">{error}</p>;
-  if (answer === undefined) return <p class="note">Looking at each node …</p>;
-  if ('conditions' in answer) return <Conditions answer={answer} />;
-  return answer.map((one) => (
-    <Explanation one={isSnapshot(model) ? { ...one, causes: [] } : one} go={go} />
-  ));
+  if (error === undefined && answer === undefined)
+    return <p class="note">Looking at each node …</p>;
+  return (
+    <>
+      <Renewing isStale={isStale} />
+      {answer === undefined ? (
+        <p class="warning">{error}</p>
+      ) : 'conditions' in answer ? (
+        <Conditions answer={answer} />
+      ) : (
+        answer.map((one) => (
+          <Explanation one={isSnapshot(model) ? { ...one, causes: [] } : one} go={go} />
+        ))
+      )}
+    </>
+  );
 }
 
 function Conditions({ answer }: { readonly answer: BgpAnswer | ClaimAnswer }) {
@@ -104,7 +114,7 @@ function Conditions({ answer }: { readonly answer: BgpAnswer | ClaimAnswer }) {
 }
 
 function Explanation({ one, go }: { readonly one: WhyAnswer; readonly go: Go }) {
-  const { summary, advice, node, nodes, causes } = one;
+  const { summary, advice, sentences, node, nodes, causes } = one;
   const short = useShortNames();
   return (
     <>
@@ -114,6 +124,9 @@ function Explanation({ one, go }: { readonly one: WhyAnswer; readonly go: Go }) 
           <Advice text={advice} />
         </p>
       )}
+      {sentences.map((text) => (
+        <p class="remark">{short(text)}</p>
+      ))}
       <Verdicts nodes={nodes} go={go} />
       <Causes causes={causes} title="Because of" go={go} />
     </>

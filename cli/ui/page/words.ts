@@ -16,3 +16,8 @@ export const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0,
 /** `10:14:20`, and with its day unless that is today. */
 export const momentOf = (ms: number): string =>
   dayOf(ms) === dayOf(Date.now()) ? clockOf(ms) : `${dayOf(ms)} ${clockOf(ms)}`;
+
+/** `35 addresses`, or `35 addresses, would have 71` where a plan changes the number. */
+export const loadText = (today: number, planned: number): string =>
+  count(today, 'address', 'addresses') +
+  (planned === today ? '' : `, would have ${grouped(planned)}`);

@@ -99,7 +99,8 @@ describe('the server of sluice ui', () => {
     const authorization = `Bearer ${token}`;
     const statusOf = async (...ask: Parameters<typeof get>): Promise<number | undefined> => {
       const response = await get(...ask);
-      response.resume();
+      const text = await textOf(response);
+      if (ask[0].startsWith('/api/')) assert.match(JSON.parse(text).error, /\w/);
       return response.statusCode;
     };
     assert.equal(await statusOf('/api/map'), 401, 'no token');
@@ -174,7 +175,7 @@ describe('the server of sluice ui', () => {
   });
 });
 
-describe('the incidents of sluice ui', () => {
+describe('the incidents and plans of sluice ui', () => {
   const ask = async (log: Scene, path: string, query = '', more = {}, pastMs = 86_400_000) => {
     const screen = screenAt(log.nowMs);
     const live = new Live({ ...logOf(log.events), ...more }, { settings, pastMs }, screen);
@@ -220,6 +221,17 @@ describe('the incidents of sluice ui', () => {
     );
     assert.equal(events.length, 200);
     assert.equal(events.filter(({ object }) => object === 'node/worker-1').length, 2);
+  });
+
+  it('share the doubts of the commands: a plan is not safe while the watcher is down', async () => {
+    const query = 'lose=node/worker-1';
+    assert.equal((await ask(failover, '/api/plan', query)).safe, true);
+    const all = await logOf(failover.events).servicesNow(new AbortController().signal);
+    const servicesNow = async () =>
+      all.map((one) => (one.service === 'watcher' ? { ...one, copies: [] } : one));
+    const { safe, warnings } = await ask(failover, '/api/plan', query, { servicesNow });
+    assert.equal(safe, false);
+    assert.match(warnings[0], /^watcher is down/);
   });
 
   it('are unknown before the log, before --past, and without a log', async () => {

@@ -2,15 +2,10 @@
 import assert from 'node:assert/strict';
 import type { Browser, Page } from 'playwright-core';
 import { main } from '../../../cli/main.ts';
-import { hasBrowser, openBrowser, openPage } from '../../../dev/ui/browser.ts';
+import { hasBrowser, openBrowser, openPage, photograph } from '../../../dev/ui/browser.ts';
 import { awsObjects, withDump } from '../../cli/direct/aws-dump.ts';
 import { screenAt } from '../../cli/stage.ts';
 import { lacks } from '../../lacks.ts';
-
-async function photograph(page: Page, name: string): Promise<void> {
-  const folder = process.env['PICTURES'];
-  if (folder) await page.screenshot({ path: `${folder}/${name}.png` });
-}
 
 async function assertFirstScreen(
   page: Page,
@@ -61,7 +56,7 @@ describe('the map of a dump with 300 EgressIPs', () => {
   it('is calm while nothing is wrong, and has no live controls', async function () {
     if (!hasBrowser()) return lacks(this, 'Chromium is not installed');
     await visit(false, async (page) => {
-      await assertFirstScreen(page, 'healthy', ['No problem found', '6 of 6 sessions up']);
+      await assertFirstScreen(page, 'healthy', ['No problem found', '6 of 6 sessions established']);
       assert.equal(await page.locator('.trouble, .warning, .bad').count(), 0);
       assert.equal(await page.locator('footer, .clock, .details').count(), 0);
       await page.getByRole('button', { name: 'What if it fails?' }).first().click();
@@ -80,7 +75,7 @@ describe('the map of a dump with 300 EgressIPs', () => {
         'not a valid IP address',
         'outside the networks',
         'BGP is not established in eu-west-1c',
-        '4 of 6 sessions up',
+        '4 of 6 sessions established',
       ]);
       assert.equal(await page.locator('.troubles li').count(), 4);
       await page.locator('.node.bad:first-child .title').click();

@@ -66,7 +66,7 @@ describeInBrowser('the page of sluice ui', function () {
     assert.equal(await hostOf(), site.cluster.nodeOf('prod-web', IP));
     await page.getByRole('heading', { name: 'All 7 addresses are on their nodes' }).waitFor();
     await routeNetworks(site);
-    await page.getByText('established').nth(5).waitFor();
+    await page.locator('.sessions').getByText('Established').nth(5).waitFor();
     await page
       .getByLabel('Networks')
       .filter({ hasText: /prod.*10.100.0.0\/16/ })
@@ -181,10 +181,12 @@ describeInBrowser('the page of sluice ui', function () {
     await page.locator('.address.planned').first().waitFor();
     for (const { address, to } of addresses) {
       const card = page.locator('.node', { has: page.getByText(to, { exact: true }) });
-      const place = to === '' ? page.locator('.troubles') : card;
+      const place = to === '' ? page.locator('.foreseen') : card;
       await place.getByText(address, { exact: true }).waitFor();
     }
-    await page.getByText('2 BGP sessions close; none is left in rack-a').waitFor();
+    await page
+      .getByText('2 BGP sessions of 1 node would be closed; no session is left in rack-a')
+      .waitFor();
     assert.equal(await page.getByText('would close').count(), 2);
     await page.getByRole('button', { name: 'End the plan' }).click();
     assert.equal(await page.locator('.planned').count(), 0);

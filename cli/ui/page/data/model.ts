@@ -1,11 +1,11 @@
 /** What the page knows of the cluster, and how an update changes it. */
 import { hasFailed } from '../../../../core/node-conditions.ts';
 import type {
-  BgpReport,
   ComponentsUpdate,
   MapAddress,
   MapEgressIP,
   MapNode,
+  RoutingUpdate,
   Update,
   VerdictUpdate,
 } from '../../wire.ts';
@@ -18,14 +18,26 @@ export interface Placed extends MapAddress {
   readonly planned: boolean;
 }
 
+/** A state of the cluster. Each change makes a new one, but the mere passing of time does not. */
+export interface Moment {
+  /** Undefined = the present. */
+  readonly atMs: number | undefined;
+  /** Since when the map has shown it, by `performance.now()`. */
+  readonly shownMs: number;
+}
+
 export interface Model {
+  /** Undefined until the first update. */
+  readonly moment: Moment | undefined;
+  /** The map knows the cluster from this time on. */
+  readonly beginsMs: number;
   readonly atMs: number;
   readonly live: boolean;
   readonly nodes: ReadonlyMap<string, MapNode>;
   readonly egressIPs: ReadonlyMap<string, MapEgressIP>;
   /** By node; '' = without one. Unchanged lists stay the same objects. */
   readonly addresses: ReadonlyMap<string, readonly Placed[]>;
-  readonly routing: BgpReport | null;
+  readonly routing: RoutingUpdate | null;
   /** Why results of probes are ignored, or ''. */
   readonly isolated: string;
   readonly components: ComponentsUpdate;
@@ -33,6 +45,8 @@ export interface Model {
 }
 
 export const nothing: Model = {
+  moment: undefined,
+  beginsMs: 0,
   atMs: 0,
   live: true,
   nodes: new Map(),
@@ -50,7 +64,10 @@ export const compareNames = (a: string, b: string): number => collator.compare(a
 export function updated(model: Model, update: Update): Model {
   const before = update.complete ? nothing : model;
   const { nodes, goneNodes, atMs, live } = update;
+  if (update.idle && !isBeforeLog(model)) return { ...model, atMs };
   return {
+    moment: { atMs: live ? undefined : atMs, shownMs: performance.now() },
+    beginsMs: update.beginsMs ?? before.beginsMs,
     atMs,
     live,
     nodes: changed(before.nodes, nodes, goneNodes),
@@ -116,6 +133,8 @@ export const keyOf = (egressIP: string, address: string): string =>
 
 /** The objects were read once, so there is neither a present nor a past. */
 export const isSnapshot = ({ components }: Model): boolean => components.note !== undefined;
+
+export const isBeforeLog = ({ atMs, beginsMs }: Model): boolean => atMs < beginsMs;
 
 export const isDown = ({ condition }: MapNode): boolean => hasFailed(condition);
 

@@ -1,6 +1,6 @@
 /** The headline: the server's verdict, unless the server is silent. */
-import { clockOf, grouped } from '../words.ts';
-import type { Model } from './model.ts';
+import { clockOf, grouped, momentOf } from '../words.ts';
+import { isBeforeLog, type Model } from './model.ts';
 
 export interface Verdict {
   readonly isWell: boolean;
@@ -8,9 +8,12 @@ export interface Verdict {
 }
 
 /** `silentMs` = since when the server has not answered; undefined = it does. */
-export function verdictOf({ verdict, addresses }: Model, silentMs: number | undefined): Verdict {
+export function verdictOf(model: Model, silentMs: number | undefined): Verdict {
+  const { verdict, addresses, beginsMs } = model;
   if (silentMs !== undefined)
     return { isWell: false, sentence: `No data since ${clockOf(silentMs)} UTC` };
+  if (isBeforeLog(model))
+    return { isWell: false, sentence: `The log begins at ${momentOf(beginsMs)} UTC` };
   const { fine, headline, differs = false } = verdict;
   if (!fine || differs)
     return { isWell: fine, sentence: headline.charAt(0).toUpperCase() + headline.slice(1) };

@@ -1,0 +1,67 @@
+/** The timeline: how much was wrong at each time, and what happened. */
+import type { Moment } from '../../analysis/timeline.ts';
+import { topicOf } from '../../core/events/subject.ts';
+import { incidentsUntil } from './incidents.ts';
+import type { Live } from './live.ts';
+import { timeOf } from './query.ts';
+import type { BandAnswer, Span, TimelineAnswer } from './wire.ts';
+
+const MOST_SPANS = 600;
+export const MOST_EVENTS = 200;
+const HOUR_MS = 3_600_000;
+
+export function timelineOf(live: Live, query: URLSearchParams): TimelineAnswer {
+  // The clock of a component may be ahead.
+  const presentMs = Math.max(live.nowMs, live.copy.events.at(-1)?.atMs ?? 0);
+  const toMs = timeOf(query, 'to') ?? timeOf(query, 'at') ?? presentMs;
+  const fromMs = Math.min(timeOf(query, 'from') ?? toMs - HOUR_MS, toMs - 1);
+  const until = live.timeline.moments.filter(({ stored }) => stored.atMs <= toMs);
+  const events = until.slice(-MOST_EVENTS).toReversed().map(eventOf);
+  const incidents =
+    query.get('incidents') === 'false'
+      ? { incidents: [], moreIncidents: 0 }
+      : incidentsUntil(live, toMs, query.get('node') || undefined);
+  return { ...bandBetween(live, fromMs, toMs), events, ...incidents };
+}
+
+/** The band that ends now. If `at` lies before it, the band has that time in its middle. */
+export function bandOf(live: Live, query: URLSearchParams): BandAnswer {
+  const { nowMs } = live;
+  const lengthMs = timeOf(query, 'length') || HOUR_MS;
+  const atMs = timeOf(query, 'at') ?? nowMs;
+  const toMs = atMs < nowMs - lengthMs ? atMs + lengthMs / 2 : nowMs;
+  return bandBetween(live, toMs - lengthMs, toMs);
+}
+
+function bandBetween(live: Live, fromMs: number, toMs: number): BandAnswer {
+  const { moments } = live.timeline;
+  const lengthMs = (toMs - fromMs) / MOST_SPANS;
+  const until = moments.filter(({ stored }) => stored.atMs <= toMs);
+  const inside = until.filter(({ stored }) => stored.atMs >= fromMs);
+  const before = until[until.length - inside.length - 1];
+  const spans: Span[] = [];
+  let next = 0;
+  let last: Omit<Moment, 'stored' | 'effect'> | undefined = before;
+  for (let index = 0; index < MOST_SPANS; index++) {
+    const endMs = fromMs + (index + 1) * lengthMs;
+    const own = last === undefined ? [] : [{ ...last, moves: 0 }];
+    for (; next < inside.length && (inside[next]?.stored.atMs ?? 0) <= endMs; next++) {
+      last = inside[next];
+      if (last !== undefined) own.push(last);
+    }
+    spans.push({
+      fromMs: Math.round(endMs - lengthMs),
+      unassigned: own.reduce((most, { unassigned }) => Math.max(most, unassigned), 0),
+      nodesDown: own.reduce((most, { nodesDown }) => Math.max(most, nodesDown), 0),
+      sessionsDown: own.reduce((most, { sessionsDown }) => Math.max(most, sessionsDown), 0),
+      moves: own.reduce((sum, { moves }) => sum + moves, 0),
+    });
+  }
+  return { firstMs: live.copy.events[0]?.atMs ?? toMs, fromMs, toMs, spans };
+}
+
+function eventOf({ stored, effect }: Moment): TimelineAnswer['events'][number] {
+  const { atMs, stream, sequence, summary, event } = stored;
+  const { kind, name } = topicOf(event);
+  return { atMs, stream, sequence, object: `${kind}/${name}`, summary, effect };
+}
