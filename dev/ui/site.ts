@@ -38,7 +38,7 @@ export async function startUi(env: NodeJS.ProcessEnv, port: string = '0'): Promi
 }
 
 /** Three racks with three nodes each; the first one of each rack is a router. */
-export async function openSite(way: 'pools' | 'assist' = 'pools'): Promise<Site> {
+export async function openSite(way: 'ask' | 'assist' = 'ask'): Promise<Site> {
   const plane = await borrowControlPlane({ platform: 'all' });
   const [system, cluster] = [new BgpSystem(plane), new Cluster(plane)];
   const env = { NATS_URL: plane.natsUrl };

@@ -19,7 +19,7 @@ const FEW = 12;
 /** A longer reason needs more room. */
 const MOST_BRIEF = 40;
 const MAX_EFFECTS = 100;
-/** So few of the affected objects are named without a click. */
+/** So few affected addresses are named without a click. */
 const MAX_NAMED: number = 3;
 
 const isLong = (text: string): boolean => text.length > MOST_BRIEF;
@@ -143,9 +143,10 @@ function ToDo({
 
 function Effects({ group, go }: Required<Pick<Row, 'group'>> & Pick<CardsProps, 'go'>) {
   const short = useShortNames();
+  const hasAddress = group.effects.some(({ object }) => object.startsWith('egressip/'));
   const rest = group.count - group.effects.length;
   return (
-    <details open={group.count <= MAX_NAMED}>
+    <details open={group.count <= MAX_NAMED && hasAddress}>
       <summary>Affected</summary>
       {group.effects.map((effect) => (
         <button type="button" class="quiet" onClick={() => go({ on: linkTo(effect) })}>

@@ -13,7 +13,7 @@ import { draw } from '../../simulator/draw.ts';
 import { type Answers, commandAnswers, pageAnswers, type Questions } from './page-answers.ts';
 import { openPlayer } from './page-player.ts';
 
-type Way = 'pools' | 'assist';
+type Way = 'ask' | 'assist';
 
 const SEED: number = Number(process.env['SEED'] ?? 1);
 const MAX_WAIT_MS: number = 30_000;
@@ -56,7 +56,7 @@ function sequenceOf(way: Way): readonly Step[] {
     [request(random.between(3, 4)), request(2)],
   ];
   // Then the plan loses the last router.
-  if (way === 'pools') stories.push([drain('worker-4', 'true'), drain('worker-7', 'true')]);
+  if (way === 'ask') stories.push([drain('worker-4', 'true'), drain('worker-7', 'true')]);
   return stories.flat().flatMap(() => {
     const open = stories.filter(({ length }) => length > 0);
     return random.one(open).splice(0, 1);
@@ -75,8 +75,8 @@ async function assertAgrees(
   }
 }
 
-for (const way of ['pools', 'assist'] as const)
-  describe(`the page and the commands, in ${way}`, function () {
+for (const way of ['ask', 'assist'] as const)
+  describe(`the page and the commands, ${way === 'ask' ? 'in the default way' : 'in assist'}`, function () {
     this.timeout(300_000);
     if (!hasBrowser())
       return void it('agree', function () {
@@ -100,7 +100,7 @@ for (const way of ['pools', 'assist'] as const)
       [site, browser] = await Promise.all([openSite(way), openBrowser()]);
       for (const name of [...site.cluster.nodes.objects.keys()])
         await site.cluster.label(name, { [EGRESS_ASSIGNABLE]: hosts.includes(name) ? '' : null });
-      if (way === 'pools') await routeNetworks(site);
+      if (way === 'ask') await routeNetworks(site);
       pages = await open(site.url, '');
     });
     after(async () => {
