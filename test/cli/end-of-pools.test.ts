@@ -54,6 +54,7 @@ describe('the end of pools', () => {
       const { status, why, headline } = await ask();
       assert.deepEqual([status.code, why.code, headline.isWell], [1, 1, false]);
       assert.match(status.text, /pools has ended without a hand-back/);
+      assert.doesNotMatch(status.text, /N\+1 ok|and fails over/);
       assert.equal(await failsOver(), false);
     });
 
