@@ -1,16 +1,21 @@
 /** Finds namespaces for the search of the page, which does not hold them all. */
+import { Snapshot } from '../../analysis/snapshot.ts';
 import { compareNames } from '../../analysis/status.ts';
-import { namespacesIn } from '../../analysis/why.ts';
+import { hasNamespaces, namespacesIn, NO_NAMESPACES } from '../../analysis/why.ts';
+import { exit, Failure } from '../shared/failure.ts';
 import { type Readable, readLatest } from '../shared/read.ts';
 
 const MOST = 12;
 
-/** Those whose name contains the text; first those that begin with it. */
+/** Those whose name contains the text; first those that begin with it. Throws Failure 69. */
 export async function findNamespaces(
   log: Readable,
   text: string,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
+  const list = await readLatest(log, ['watcher'], signal, 'namespacelist.cluster');
+  if (!hasNamespaces(new Snapshot({ excluded: undefined }, list)))
+    throw new Failure(exit.unavailable, NO_NAMESPACES);
   const all = namespacesIn(await readLatest(log, ['watcher'], signal, 'namespacelabels.*'));
   const rank = (name: string): number => (name.startsWith(text) ? 0 : 1);
   return all

@@ -1,6 +1,6 @@
 /** The cluster at one time, as the page shows it, and what changes from there. */
-import { isolationOf } from '../../analysis/account.ts';
-import { EgressMap } from '../../analysis/map.ts';
+import { isListed, isolationOf } from '../../analysis/account.ts';
+import { EgressMap, type MapChanges } from '../../analysis/map.ts';
 import { type Health, problemsOf, unprobedVerdict } from '../../analysis/problems.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import { DutyCycle } from '../../core/duty-cycle.ts';
@@ -16,6 +16,8 @@ const SHARE: number = 1 / 12;
 const BURST_MS: number = 1_000;
 
 const CHECKING = { fine: false, headline: 'checking the latest changes' } as const;
+
+const NO_CHANGES: MapChanges = { nodes: [], egressIPs: [], goneNodes: [], goneEgressIPs: [] };
 
 const unprobed = (found: VerdictUpdate, headline: string): VerdictUpdate => ({
   ...found,
@@ -86,7 +88,8 @@ export class View {
 
   /** What has changed since the last call, or undefined. */
   changes(atMs: number, live: boolean): Update | undefined {
-    const changes = this.#map.changes();
+    // A part of the cluster would pass for all of it, so the changes wait until it is listed.
+    const changes = isListed(this.#snapshot) ? this.#map.changes() : NO_CHANGES;
     const routing = this.#isRoutingOld ? routingOf(this.#snapshot) : this.#routing;
     this.#isRoutingOld = false;
     const isRerouted = JSON.stringify(routing) !== JSON.stringify(this.#routing);
@@ -114,7 +117,9 @@ export class View {
   /** Everything, as of the last call of `changes`. */
   all(atMs: number, live: boolean): Update {
     const state = { routing: this.#routing, verdict: this.#verdict, ...this.#doubt };
-    return { atMs, complete: true, live, ...this.#map.all, ...state };
+    const { nodes, egressIPs, ...gone } = this.#map.all;
+    const lists = isListed(this.#snapshot) && { nodes, egressIPs };
+    return { atMs, complete: true, live, ...lists, ...gone, ...state };
   }
 
   /** During a pause the last verdict stays, but a change ends its all-clear. */

@@ -8,7 +8,10 @@ import type { SummaryLine } from '../status/report.ts';
 export type { MapAddress, MapEgressIP, MapNode, ProblemRecord };
 
 /** The state at `atMs`, or what has changed since the last update. All times are since 1970. */
-export interface Update extends MapChanges {
+export interface Update extends Pick<MapChanges, 'goneNodes' | 'goneEgressIPs'> {
+  /** Both are absent until the watcher has listed the cluster, as after a lost log. */
+  readonly nodes?: MapChanges['nodes'];
+  readonly egressIPs?: MapChanges['egressIPs'];
   readonly atMs: number;
   /** It replaces everything that was known before. */
   readonly complete: boolean;

@@ -6,7 +6,9 @@ import { ranges } from '../../cli/ranges/ranges.ts';
 import type { Answering } from '../../cli/shared/components.ts';
 import type { Terminal } from '../../cli/shared/terminal.ts';
 import { status } from '../../cli/status/status.ts';
+import { View } from '../../cli/ui/view.ts';
 import { why } from '../../cli/why/why.ts';
+import type { StoredEvent } from '../../core/events/event.ts';
 import { World } from '../worlds/world.ts';
 import { logOf, screenAt } from './stage.ts';
 
@@ -41,8 +43,8 @@ describe('a log that the watcher is still filling', () => {
   });
   after(() => world.end());
 
-  const partial = () =>
-    logOf(world.events.filter(({ event }) => !/^(Synced|EgressIP)/.test(event.kind)));
+  const isEarly = ({ event }: StoredEvent) => !/^(Synced|EgressIP)/.test(event.kind);
+  const partial = () => logOf(world.events.filter(isEarly));
 
   async function egressIPsIn(log: Answering) {
     const screen = screenAt(world.nowMs);
@@ -53,6 +55,21 @@ describe('a log that the watcher is still filling', () => {
   it('gives status no list of EgressIPs', async () => {
     assert.equal((await egressIPsIn(logOf(world.events))).length, 1);
     assert.equal(await egressIPsIn(partial()), undefined);
+  });
+
+  it('gives the map no lists, and then all objects at once', () => {
+    const [first, later] = [
+      world.events.filter(isEarly),
+      world.events.filter((one) => !isEarly(one)),
+    ];
+    const view = new View(common.settings, first, world.nowMs);
+    assert.deepEqual(
+      Object.keys(view.all(0, true)).filter((key) => /^(nodes|egress)/.test(key)),
+      [],
+    );
+    for (const stored of later) view.add(stored);
+    const { nodes: some, egressIPs } = view.changes(world.nowMs, true) ?? {};
+    assert.deepEqual([some?.length, egressIPs?.length], [1, 1]);
   });
 
   for (const [name, command] of Object.entries(commands))

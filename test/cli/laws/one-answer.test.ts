@@ -115,7 +115,7 @@ async function compareAnswers(log: Answering, nowMs: number, source: string) {
       assert.deepEqual({ about, answer: actual }, { about, answer: expected });
     };
     const places = placesOf(addresses);
-    same('the map', placesOf(map.find((one) => one.name === name)?.addresses ?? []), places);
+    same('the map', placesOf(map?.find((one) => one.name === name)?.addresses ?? []), places);
     const byName = await askWhy(log, nowMs, `egressip/${name}`);
     same('why NAME', placesOf(byName.answer), places);
     if (addresses.some(({ fine }) => !fine)) same('why NAME', byName.code, 1);

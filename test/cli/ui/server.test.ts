@@ -139,13 +139,13 @@ describe('the server of sluice ui', () => {
     const updates = updatesOf(response);
     const { value: first } = await updates.next();
     assert.ok(first?.complete && first.live);
-    assert.equal(first.nodes.length, 3);
+    assert.equal(first.nodes?.length, 3);
     assert.deepEqual(first.components?.warnings, []);
     later.add(scene.see(seen(failed)).events.slice(past.length));
     const { value: change } = await updates.next();
     assert.equal(change?.complete, false);
     assert.deepEqual(
-      change?.nodes.map(({ condition }) => condition),
+      change?.nodes?.map(({ condition }) => condition),
       ['not ready'],
     );
     const [web] = change?.egressIPs ?? [];
@@ -159,13 +159,13 @@ describe('the server of sluice ui', () => {
     });
     const all: Update[] = [];
     for await (const update of updatesOf(from)) all.push(update);
-    assert.deepEqual([all[0]?.complete, all[0]?.nodes.length], [true, 0]);
-    assert.ok(all.some(({ egressIPs }) => egressIPs.length > 0));
+    assert.deepEqual([all[0]?.complete, all[0]?.nodes], [true, undefined]);
+    assert.ok(all.some(({ egressIPs = [] }) => egressIPs.length > 0));
   });
 
   it('shows the map of any time, and what happened until then', async () => {
     const before = (await json(`/api/map?at=${pastMs - 1}`)) as Update;
-    assert.ok(before.nodes.every(({ condition }) => condition === 'available'));
+    assert.ok(before.nodes?.every(({ condition }) => condition === 'available'));
     const { spans, events } = (await json(
       `/api/timeline?from=${START_MS - 1_000}&to=${pastMs}`,
     )) as TimelineAnswer;

@@ -63,7 +63,7 @@ export const compareNames = (a: string, b: string): number => collator.compare(a
 
 export function updated(model: Model, update: Update): Model {
   const before = update.complete ? nothing : model;
-  const { nodes, goneNodes, atMs, live } = update;
+  const { nodes = [], egressIPs = [], goneNodes, atMs, live } = update;
   if (update.idle && !isBeforeLog(model)) return { ...model, atMs };
   return {
     moment: { atMs: live ? undefined : atMs, shownMs: performance.now() },
@@ -71,7 +71,7 @@ export function updated(model: Model, update: Update): Model {
     atMs,
     live,
     nodes: changed(before.nodes, nodes, goneNodes),
-    ...withEgressIPs(before, update.egressIPs, update.goneEgressIPs),
+    ...withEgressIPs(before, egressIPs, update.goneEgressIPs),
     routing: update.routing === undefined ? before.routing : update.routing,
     isolated: update.isolated ?? '',
     components: update.components ?? before.components,
@@ -146,7 +146,7 @@ export interface Move {
   readonly to: string;
 }
 
-export function movesBetween(before: Model, { egressIPs }: Update): readonly Move[] {
+export function movesBetween(before: Model, { egressIPs = [] }: Update): readonly Move[] {
   return egressIPs.flatMap(({ name, addresses }) => {
     const known = before.egressIPs.get(name)?.addresses ?? [];
     return addresses.flatMap(({ address, node }) => {
