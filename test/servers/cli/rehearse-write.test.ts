@@ -47,6 +47,7 @@ describe('a rehearsal that is written to NATS', function () {
     assert.match(await rehearse(story), /^0 /);
     const moved = /moves worker-1 → worker-2.*\n +← watcher \d+ .* probe\/worker-1/;
     assert.match(await sluice('history', 'web'), moved);
+    assert.match(await sluice('history'), /worker-1 stopped answering: 1 address moved/);
   });
 
   it('never touches a log that exists', async () => {
