@@ -25,6 +25,7 @@ import { benchLongLog, benchStatus } from './status.ts';
 import { benchUi } from './ui.ts';
 import { benchSilentNodes, benchWatcher } from './watcher.ts';
 import { benchWebhook } from './webhook.ts';
+import { benchWidth } from './width.ts';
 import { benchYear } from './year.ts';
 
 export const parts: Readonly<Record<string, Part>> = {
@@ -46,6 +47,7 @@ export const parts: Readonly<Record<string, Part>> = {
   'status-long': computing(benchLongLog),
   direct: computing(benchDirect),
   northbound: computing(benchNorthbound),
+  width: computing(benchWidth),
   archive: computing(benchArchive),
   sizing: benchSizing,
   year: benchYear,
