@@ -1,9 +1,7 @@
 /** An HTTPS agent that sends each request through the proxy, unless `NO_PROXY` excepts its host. */
 import type { ClientRequest } from 'node:http';
 import { Agent, type AgentOptions, type RequestOptions } from 'node:https';
-import { isExcepted } from '../no-proxy.ts';
-
-export type ProxyEnv = Readonly<Record<'HTTPS_PROXY' | 'HTTP_PROXY' | 'NO_PROXY', string>>;
+import { isExcepted, type ProxyEnv } from '../proxy-variables.ts';
 
 /** Node calls this method of an agent for each request, but its types leave it out. */
 interface Dispatcher {

@@ -1,5 +1,5 @@
 /** The proxy that kubectl would use: `proxy-url`, or else that of the environment. */
-import { isExcepted } from '../../no-proxy.ts';
+import { isExcepted, proxyVariables } from '../../proxy-variables.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
@@ -18,12 +18,11 @@ export function proxyOf(
 }
 
 function fromEnvironment({ protocol, hostname, port }: URL, env: Env): string | undefined {
-  const variable = (name: string): string => env[name] || env[name.toLowerCase()] || '';
+  const { HTTPS_PROXY, HTTP_PROXY, NO_PROXY } = proxyVariables(env);
   const isTls = protocol === 'https:';
-  const proxy = variable(isTls ? 'HTTPS_PROXY' : 'HTTP_PROXY');
   const host = hostname.replace(/^\[|\]$/g, '');
-  const exceptions = `127.0.0.0/8,::1,${variable('NO_PROXY')}`;
+  const exceptions = `127.0.0.0/8,::1,${NO_PROXY}`;
   const isDirect = isExcepted(exceptions, host, port || (isTls ? '443' : '80'));
-  if (proxy === '' || host === 'localhost' || isDirect) return undefined;
-  return proxy.includes('://') ? proxy : `http://${proxy}`;
+  if (host === 'localhost' || isDirect) return undefined;
+  return isTls ? HTTPS_PROXY : HTTP_PROXY;
 }
