@@ -7,6 +7,7 @@ import { pipeline, Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { createGunzip } from 'node:zlib';
 import tar from 'tar-stream';
+import { chunksOf, peek, requireText } from './formats.ts';
 import { refuseUrl, unreadable } from './input.ts';
 
 /** A file can be opened once, during its visit. */
@@ -39,17 +40,8 @@ type Bytes = AsyncIterable<Buffer>;
 const MAX_ENTRIES = 1_000_000;
 const MAX_UNPACKED_GIB = 100;
 const MAX_NESTED_ARCHIVES = 3;
-const HEAD_BYTES = 4_096;
 const CHUNK_BYTES = 2 ** 18;
 const MAX_STEPS_AHEAD = 8;
-
-const otherFormats: Readonly<Record<string, string>> = {
-  'PK\x03\x04': 'zip',
-  '\xfd7zXZ': 'xz',
-  BZh9: 'bzip2',
-  '(\xb5/\xfd': 'zstd',
-  '7z\xbc\xaf': '7z',
-};
 
 /** Throws Failure 64 if the path does not exist. A limit or the signal ends the walk. */
 export async function walk(path: string, signal: AbortSignal, visit: Visit): Promise<void> {
@@ -116,20 +108,20 @@ class Walker {
     return false;
   }
 
-  /** The content decides, not the name: a pipe has none. */
   async #open(place: Place, bytes: Bytes, use: (content: Content) => Promise<void>): Promise<void> {
     const raw = await peek(bytes);
     let content = raw;
+    let stream: Readable | undefined;
     try {
-      if (startsWith(raw, '\x1f\x8b')) content = await peek(gunzip(raw.stream, place.file));
-      for (const [start, format] of Object.entries(otherFormats))
-        if (startsWith(content, start))
-          throw new Error(`it is a ${format} archive; unpack it, or use tar.gz`);
-      const isArchive = content.head.toString('latin1', 257, 262) === 'ustar';
-      await (isArchive ? this.#archive(place, content.stream) : use(content));
+      if (raw.format === 'gzip') content = await peek(gunzip(raw.chunks, place.file));
+      if (content.format !== 'tar') requireText(content);
+      stream = Readable.from(content.chunks);
+      if (content.format === 'tar') await this.#archive(place, stream);
+      else await use({ head: content.head, stream });
     } finally {
-      content.stream.destroy();
-      raw.stream.destroy();
+      stream?.destroy();
+      content.close();
+      raw.close();
     }
   }
 
@@ -164,9 +156,6 @@ const modified = async (file: string): Promise<Date | undefined> =>
 
 const NO_FILE = 'it is a link or a special file; give its target its own --from';
 
-const startsWith = ({ head }: Content, start: string): boolean =>
-  head.toString('latin1', 0, start.length) === start;
-
 /** Large steps let the unpacking get ahead. For many small files, their buffers would cost time. */
 const stepBytesOf = (file: string): Readonly<Record<'packed' | 'unpacked', number>> =>
   /\.(tar\.gz|tgz)$/.test(file)
@@ -177,9 +166,9 @@ const bytesOf = (file: string): Bytes =>
   createReadStream(file, { highWaterMark: stepBytesOf(file).packed });
 
 /** Another thread unpacks while the reader works. An error follows the steps before it. */
-async function* gunzip(stream: Readable, file: string): AsyncGenerator<Buffer> {
+async function* gunzip(packed: Bytes, file: string): AsyncGenerator<Buffer> {
   const chunkSize = stepBytesOf(file).unpacked;
-  const unpacked = pipeline(stream, createGunzip({ chunkSize }), () => {});
+  const unpacked = pipeline(Readable.from(packed), createGunzip({ chunkSize }), () => {});
   const steps = on(unpacked, 'data', {
     close: ['end'],
     highWaterMark: MAX_STEPS_AHEAD,
@@ -191,26 +180,4 @@ async function* gunzip(stream: Readable, file: string): AsyncGenerator<Buffer> {
       // Only a turn of the event loop starts the next step.
       await setImmediate();
     }
-}
-
-async function* chunksOf(bytes: Bytes): AsyncGenerator<Buffer> {
-  yield* bytes;
-}
-
-async function peek(bytes: Bytes): Promise<Content> {
-  const chunks = chunksOf(bytes);
-  let first = Buffer.alloc(0);
-  while (first.length < HEAD_BYTES) {
-    const { done, value } = await chunks.next();
-    if (done === true) break;
-    first = Buffer.concat([first, value]);
-  }
-  async function* all(): AsyncGenerator<Buffer> {
-    yield first;
-    yield* chunks;
-  }
-  const stream = Readable.from(all());
-  // A stream that nobody has read must close its file, too.
-  stream.on('close', () => void chunks.return(undefined).catch(() => {}));
-  return { head: first.subarray(0, HEAD_BYTES), stream };
 }

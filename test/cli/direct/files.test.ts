@@ -195,7 +195,7 @@ describe('answers from files', () => {
   it('refuses bad input with one sentence', async () => {
     const cases = [
       [[join(folder, 'none')], /cannot read .*none/],
-      [[write('a.zip', 'PK\x03\x04rest')], /zip archive; unpack it/],
+      [[write('a.zip', 'PK\x03\x04rest')], /a zip file; unpack it/],
       [[write('empty.yaml', '')], /has no nodes and no EgressIPs/],
       [[write('bad.gz', Buffer.from([0x1f, 0x8b, 1, 2, 3]))], /cannot read .*bad\.gz/],
       [['a', '--direct'], /--from cannot be used with --direct/],
