@@ -1,6 +1,6 @@
 /**
- * Runs a plan of `runner/plans.ts`, or some files: `node test/run.ts test-all test/a.test.ts`. The
- * last line is `N passed, N failed`.
+ * Runs a plan of `runner/plans.ts`, or some files: `node test/run.ts test-ci test/a.test.ts`. The
+ * last line is `N passed, N failed`. `WITHOUT=root` leaves out the files with that need.
  */
 import { join } from 'node:path';
 import { isolateProcess } from '../dev/controlplane/environment.ts';
@@ -10,7 +10,8 @@ import { findTools, toolsOfUse, usePinnedTools } from '../dev/controlplane/tools
 import { versionsLine } from '../dev/controlplane/versions.ts';
 import { runChecks } from './runner/checks.ts';
 import { runInLanes } from './runner/lanes.ts';
-import { filesOf, phasesOf, type Plan, plans } from './runner/plans.ts';
+import { allTestFiles, needs, type TestFile, testFileAt } from './runner/files.ts';
+import { phasesOf, type Plan, plans } from './runner/plans.ts';
 import {
   countLines,
   durationLine,
@@ -28,18 +29,25 @@ isolateProcess();
 process.env['NODE_COMPILE_CACHE'] ??= join(repository, 'node_modules', '.cache', 'node');
 const [name = 'test', ...named] = process.argv.slice(2);
 const chosen = plans[name];
-if (chosen === undefined) {
-  console.error(`usage: node test/run.ts ${Object.keys(plans).join('|')} [FILE…]`);
+const without = process.env['WITHOUT']?.match(/\S+/g) ?? [];
+if (chosen === undefined || without.some((word) => !needs.some((need) => need === word))) {
+  const [needed, targets] = [needs.join(' '), Object.keys(plans).join('|')];
+  console.error(`usage: [WITHOUT='${needed}'] node test/run.ts ${targets} [FILE…]`);
   process.exit(2);
 }
 const summary: string[] = [];
 const phases: PhaseTime[] = [];
-const total = await runPlan(chosen, named);
+const total = await runPlan(chosen);
 summary.push(durationLine(performance.now(), phases));
 console.log([...failureLines(total), ...summary, ...countLines(total)].join('\n'));
 process.exitCode = total.failures.length === 0 ? 0 : 1;
 
-async function runPlan(plan: Plan, files: readonly string[]): Promise<Result> {
+function filesOf(plan: Plan): readonly TestFile[] {
+  const files = named.length > 0 ? named.map(testFileAt) : allTestFiles().filter(plan.includes);
+  return files.filter((file) => !without.some((word) => file.needs.some((need) => need === word)));
+}
+
+async function runPlan(plan: Plan): Promise<Result> {
   if (plan.isPinned) usePinnedTools();
   const { tools = toolsOfUse() } = plan;
   const obstacle = tools.length > 0 ? await machineObstacle(tools) : undefined;
@@ -52,16 +60,15 @@ async function runPlan(plan: Plan, files: readonly string[]): Promise<Result> {
       (error: unknown) => failed(`the servers of the tests\n${String(error)}`),
     );
   const results: Result[] = [];
-  if (plan.hasChecks && files.length === 0) results.push(...(await timed('checks', runChecks)));
-  const env = { SEED_SHARE: String(plan.seedShare) };
-  const { titles = {} } = plan;
-  for (const phase of phasesOf(files.length > 0 ? files : filesOf(plan))) {
+  if (plan.hasChecks && named.length === 0) results.push(...(await timed('checks', runChecks)));
+  const env = { SEED_SHARE: String(plan.seedShare ?? 0.1) };
+  for (const phase of phasesOf(filesOf(plan))) {
     const unbuilt = phase.name === 'compute' ? undefined : await building;
     if (unbuilt !== undefined) {
       console.log(unbuilt.failures.join('\n'));
       return sum([...results, unbuilt]);
     }
-    results.push(await timed(phase.name, () => runInLanes(phase.files, { ...phase, env, titles })));
+    results.push(await timed(phase.name, () => runInLanes(phase.files, { ...phase, env })));
   }
   return plan.maySkip ? sum(results) : withoutSkips(sum(results));
 }

@@ -3,63 +3,58 @@ import assert from 'node:assert/strict';
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { allTestFiles, testFileAt } from './runner/files.ts';
 import { runInLanes } from './runner/lanes.ts';
-import { filesOf, phasesOf, plans } from './runner/plans.ts';
+import { phasesOf, plans } from './runner/plans.ts';
 import { countLines, durationLine, withoutSkips } from './runner/result.ts';
 
 describe('the plans of the runner', () => {
-  it('have no pattern that matches nothing', () => {
-    for (const plan of Object.values(plans))
-      for (const pattern of plan.patterns.flatMap(alternativesIn))
-        assert.notDeepEqual(
-          filesOf({ ...plan, patterns: [pattern], without: [], after: [] }),
-          [],
-          pattern,
-        );
+  const pathsOf = (name: string) =>
+    phasesOf(allTestFiles().filter(plans[name]?.includes ?? assert.fail(name)))
+      .flatMap((phase) => phase.files)
+      .sort();
+  const all = globSync('test/**/*.test.ts').sort();
+
+  it('run each file once each week', () => {
+    assert.deepEqual(pathsOf('test-weekly'), all);
+    assert.match(readFileSync('.github/workflows/weekly.yaml', 'utf8'), /run: make test-weekly$/m);
   });
 
-  it('run each file once in `make test-all`', () => {
-    const plan = plans['test-all'];
-    assert.ok(plan);
-    const files = phasesOf(filesOf(plan)).flatMap((phase) => phase.files);
-    assert.deepEqual(files.toSorted(), globSync('test/**/*.test.ts').sort());
-  });
-
-  it('run in `make test-long` what `make test-shipped` and `make test-more` do', () => {
-    const testsOf = (name: string) => {
-      const plan = plans[name] ?? assert.fail(name);
-      return filesOf(plan).map((file) => `${file} ${plan.titles?.[file]}`);
-    };
-    const both = [...testsOf('test-shipped'), ...testsOf('test-more')];
-    assert.deepEqual(testsOf('test-long').toSorted(), both.toSorted());
-  });
-
-  it('leave no file of tests that neither CI nor the weekly workflow runs whole', () => {
-    const scripts = ['.ci/run', '.github/workflows/weekly.yaml'].map((file) =>
-      readFileSync(file, 'utf8'),
+  it('run each file once in CI, unless its name says weekly', () => {
+    const calls = readFileSync('.ci/run', 'utf8').matchAll(/^ +make --\S+ ([\w-]+)/gm);
+    assert.deepEqual(
+      [...calls].flatMap(([, target = '']) => pathsOf(target)).sort(),
+      all.filter((file) => !file.includes('.weekly.')),
     );
-    const calls = scripts.join('\n').matchAll(/^[ -]*(?:run: )?make (?:--\S+ )?([\w-]+)/gm);
-    const makefile = readFileSync('Makefile', 'utf8');
-    const run = [...calls].flatMap(([, target = '']) => {
-      const plan = plans[target];
-      if (plan) return filesOf(plan).filter((file) => plan.titles?.[file] === undefined);
-      const [recipe = ''] = new RegExp(`^${target}:.*(\n\t.*)+`, 'm').exec(makefile) ?? [];
-      return globSync(recipe.replace('$${PART:-*}', '*').match(/test\/\S+/g) ?? []);
-    });
-    const all = new Set(globSync('test/**/*.{test,e2e,shapes}.ts'));
-    assert.deepEqual([...all.difference(new Set(run))], []);
+  });
+
+  it('take the group of a new file from its folder, or else from its name', () => {
+    const names = ['core/a', 'core/a.ci', 'new/a', 'new/a.push', 'servers/a.waits.weekly'];
+    assert.deepEqual(
+      names.map((name) => testFileAt(`test/${name}.test.ts`).group),
+      ['push', 'ci', 'ci', 'push', 'weekly'],
+    );
+    assert.throws(() => testFileAt('test/core/a.weekyl.test.ts'), /"weekyl" is none of push/);
+  });
+
+  it('miss no test in a file with another ending', () => {
+    const others = globSync('test/**/*.ts').filter((file) => !/\.(test|fixture)\.ts$/.test(file));
+    assert.deepEqual(
+      others.filter((file) => /^(describe|it)\(/m.test(readFileSync(file, 'utf8'))),
+      [],
+    );
   });
 
   it('keep the simulator, real servers and builds in different phases', () => {
     const files = ['release/a', 'new/a', 'simulator/a'].map((name) => `test/${name}.test.ts`);
     assert.deepEqual(
-      phasesOf(files).map((phase) => phase.files),
+      phasesOf(files.map(testFileAt)).map((phase) => phase.files),
       files.toReversed().map((file) => [file]),
     );
   });
 
   it('keep what needs Helm out of the phase that runs beside its build', () => {
-    const { name, files } = phasesOf(globSync('test/**/*.test.ts'))[0] ?? assert.fail();
+    const { name, files } = phasesOf(allTestFiles())[0] ?? assert.fail();
     assert.equal(name, 'compute');
     assert.deepEqual(
       files.filter((file) => file.startsWith('test/chart/')),
@@ -72,21 +67,15 @@ describe('the last lines of a run', () => {
   it('give its whole duration, and name each phase as a part of it', () => {
     const phases = [
       { phase: 'compute', ms: 109_000 },
-      { phase: 'real time', ms: 42_300 },
+      { phase: 'servers', ms: 42_300 },
     ];
     assert.equal(
       durationLine(152_000, phases),
-      'The run took 152.0 s. Its phases: "compute" 109.0 s, "real time" 42.3 s.',
+      'The run took 152.0 s. Its phases: "compute" 109.0 s, "servers" 42.3 s.',
     );
     assert.equal(durationLine(110_000, phases.slice(0, 1)), 'The run took 110.0 s.');
   });
 });
-
-/** `a/{b,c}` is `a/b` and `a/c`. */
-function alternativesIn(pattern: string): string[] {
-  const [group, names = ''] = /\{(.*?)\}/.exec(pattern) ?? [];
-  return group ? names.split(',').map((name) => pattern.replace(group, name)) : [pattern];
-}
 
 describe('a lane of the runner', () => {
   const good = "it('passes', () => {});";
@@ -95,17 +84,16 @@ describe('a lane of the runner', () => {
 
   const run = (...texts: readonly string[]) => runWith({}, ...texts);
 
-  async function runWith({ only = /(?:)/, waitingFiles = 0 }, ...texts: readonly string[]) {
+  async function runWith({ waitingFiles = 0 }, ...texts: readonly string[]) {
     const folder = mkdtempSync(join(tmpdir(), 'sluice-lane-'));
     const files = texts.map((_, index) => join(folder, `${index}.mjs`));
     for (const [index, file] of files.entries()) writeFileSync(file, texts[index] ?? '');
-    const titles = Object.fromEntries(files.map((file) => [file, only]));
     const waiting = files.slice(0, waitingFiles);
     let output = '';
     const print = (text: string): void => void (output += `${text}\n`);
     try {
       return {
-        ...(await runInLanes(files, { lanes: 1, waiting, titles, env: { CI: undefined }, print })),
+        ...(await runInLanes(files, { lanes: 1, waiting, env: { CI: undefined }, print })),
         output,
       };
     } finally {
@@ -143,14 +131,6 @@ describe('a lane of the runner', () => {
       assert.deepEqual([passed, failures.length], [1, 1]);
       assert.match(failures[0] ?? '', why);
     });
-
-  it('runs only the titles of the plan, and fails if one of them is gone', async () => {
-    const text = `${good} it('is long', () => { throw new Error('ran'); });`;
-    const { passed, failures, skipped } = await runWith({ only: /passes/ }, text);
-    assert.deepEqual([passed, failures, skipped], [1, [], []]);
-    const reworded = await runWith({ only: /passes|reworded/ }, text);
-    assert.match(reworded.failures.join(), /has no test reworded/);
-  });
 
   it('counts a failure after the last test', async () => {
     const { failures } = await run(`${good} process.exitCode = 3;`);

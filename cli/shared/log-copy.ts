@@ -4,7 +4,7 @@ import { byTime } from './past-events.ts';
 import type { Readable } from './read.ts';
 
 /** An event takes one or two kilobytes. */
-export const MOST_EVENTS = 200_000;
+export const MAX_KEPT_EVENTS = 200_000;
 
 export class LogCopy {
   #events: Read[] = [];
@@ -31,7 +31,7 @@ export class LogCopy {
     while (at > 0 && (this.#events[at - 1]?.atMs ?? 0) > read.atMs) at--;
     if (at === this.#events.length) this.#events.push(read);
     else this.#events.splice(at, 0, read);
-    if (this.#events.length > MOST_EVENTS) this.#forget();
+    if (this.#events.length > MAX_KEPT_EVENTS) this.#forget();
     return true;
   }
 
@@ -43,7 +43,7 @@ export class LogCopy {
       return isNew;
     });
     this.#events = [...this.#events, ...added].sort(byTime);
-    if (this.#events.length > MOST_EVENTS) this.#forget();
+    if (this.#events.length > MAX_KEPT_EVENTS) this.#forget();
   }
 
   /** All events until `atMs`. */

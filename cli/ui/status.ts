@@ -1,7 +1,7 @@
 /** The parts of `sluice status` and `sluice why` that are too costly for each update of the map. */
 import { Snapshot } from '../../analysis/snapshot.ts';
 import { explain, listedAddresses } from '../../analysis/why.ts';
-import { type Components, withoutOldPods } from '../shared/components.ts';
+import type { Components } from '../shared/components.ts';
 import { StatusReader } from '../status/report.ts';
 import { linesOf } from '../status/summary.ts';
 import { adviceText } from '../why/text.ts';
@@ -14,10 +14,8 @@ const MAX_ADVISED: number = 12;
 /** The log does not say whether the components answered in the past. */
 const unasked: Components = { all: [], checkedMs: 0, warnings: [], unconfirmed: '', canMove: true };
 
-function snapshotAt({ copy, settings, components }: Live, atMs: number | undefined): Snapshot {
-  const events = atMs === undefined ? withoutOldPods(copy.events, components) : copy.until(atMs);
-  return new Snapshot(settings, events);
-}
+const snapshotAt = ({ copy, settings }: Live, atMs: number | undefined): Snapshot =>
+  new Snapshot(settings, atMs === undefined ? copy.events : copy.until(atMs));
 
 /** The lines HEADROOM of `sluice status`. Without `atMs`, those of the present. */
 export function headroomOf(live: Live, atMs: number | undefined): readonly StatusLine[] {

@@ -1,4 +1,4 @@
-/** The short run on real kubelets, which is part of `make test-shipped`. */
+/** The short run on real kubelets, which CI has. */
 import assert from 'node:assert/strict';
 import { until } from './cluster/cluster.ts';
 import { podsOf } from './release.ts';

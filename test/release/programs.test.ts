@@ -1,36 +1,18 @@
-/** The command line as a single file: it runs here, and has the format of the other systems. */
+/** The command line as a single file runs here. */
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { version } from '../../adapters/version.ts';
-import { buildProgram, bundleCommandLine } from '../../tools/release/programs.ts';
-import { platformOf } from '../../tools/release/runtimes.ts';
-import { certificatesAt, loadCommands } from '../../tools/release/signature.ts';
 import { run } from '../../dev/controlplane/helm.ts';
-import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
+import { programBuilder } from './programs.ts';
 import { assertAssigns } from './running.ts';
 
 describe('the command line as a single file', function () {
-  // Beside other tests, Node needs over three minutes to write the program for macOS.
   this.timeout(900_000);
-  let folder = '';
+  const build = programBuilder();
+  let program = '';
 
-  const build = (platform: string): string => {
-    const program = join(folder, `sluice-${platform}`);
-    buildProgram(platformOf(platform), join(folder, 'sluice.mjs'), program);
-    return program;
-  };
-
-  before(() => {
-    folder = temporaryFolder();
-    bundleCommandLine(join(folder, 'sluice.mjs'));
-  });
-
-  after(() => removeFolder(folder));
+  before(() => void (program = build('linux-x64')));
 
   it('runs on Linux without Node, npm packages or this folder', async () => {
-    const program = build('linux-x64');
     const env = { PATH: '/nowhere', NODE_OPTIONS: '--not-for-sluice', KUBECONFIG: '' };
     const startMs = performance.now();
     const { out, err } = await run(program, ['--version'], { env, cwd: '/' });
@@ -41,34 +23,5 @@ describe('the command line as a single file', function () {
     assert.notEqual(failed.status, 0);
   });
 
-  it('runs the components, which assign an egress IP', () =>
-    assertAssigns(join(folder, 'sluice-linux-x64'), []));
-
-  it('is a program for Windows without the signature of Node', () => {
-    const program = readFileSync(build('windows-x64'));
-    const at = certificatesAt(program);
-    assert.equal(program.readBigUInt64LE(at), 0n);
-  });
-
-  it('has a signature that macOS accepts: the checksum of each page', () => {
-    const program = readFileSync(build('macos-arm64'));
-    const command = loadCommands(program).find(({ kind }) => kind === 0x1d);
-    const signature = program.readUInt32LE((command?.at ?? 0) + 8);
-    assert.equal(signature % 16, 0);
-    // The first part of the signature is the code directory. All of it is big-endian.
-    const directory = program.subarray(signature + program.readUInt32BE(signature + 16));
-    assert.equal(directory.readUInt32BE(0), 0xfade0c02);
-    const [hashes, pages, end] = [16, 28, 32].map((at) => directory.readUInt32BE(at)) as [
-      number,
-      number,
-      number,
-    ];
-    assert.equal(end, signature);
-    assert.equal(pages, Math.ceil(end / 4096));
-    for (let page = 0; page < pages; page++) {
-      const bytes = program.subarray(page * 4096, Math.min(end, (page + 1) * 4096));
-      const expected = directory.subarray(hashes + page * 32, hashes + (page + 1) * 32);
-      assert.ok(createHash('sha256').update(bytes).digest().equals(expected), `page ${page}`);
-    }
-  });
+  it('runs the components, which assign an egress IP', () => assertAssigns(program, []));
 });

@@ -5,25 +5,20 @@ import { shareControlPlanes } from '../../dev/controlplane/shared.ts';
 import { mochaHooks } from '../hooks.ts';
 import SentenceReporter, { exitIfLingering } from '../reporter.ts';
 import { TIMEOUT_MS } from '../seeds.ts';
-import { type Order, RESULT_MARK } from './lanes.ts';
+import { RESULT_MARK } from './lanes.ts';
 import { failed, type Result } from './result.ts';
 
-async function runFile([file, titles]: Order): Promise<Result> {
+async function runFile(file: string): Promise<Result> {
   const { promise, resolve: onResult } = Promise.withResolvers<Result>();
   const mocha = new Mocha({
     timeout: TIMEOUT_MS,
-    grep: new RegExp(titles),
     rootHooks: mochaHooks,
     reporter: SentenceReporter as unknown as Mocha.ReporterConstructor,
     reporterOptions: { onResult },
   });
   try {
     await mocha.addFile(file).loadFilesAsync();
-    const all: string[] = [];
-    mocha.suite.eachTest((test) => all.push(test.fullTitle()));
-    // A title that was reworded must not leave the plan unnoticed.
-    const unmatched = titles.split('|').find((part) => !all.some((title) => title.match(part)));
-    if (unmatched !== undefined) return failed(`${file}\nit has no test ${unmatched}`);
+    if (mocha.suite.total() === 0) return failed(`${file}\nit has no test`);
     await new Promise((done) => mocha.run(done));
     return await promise;
   } catch (error) {
@@ -36,6 +31,6 @@ async function runFile([file, titles]: Order): Promise<Result> {
 
 const stopShared = shareControlPlanes();
 for await (const line of createInterface({ input: process.stdin }))
-  console.log(`\n${RESULT_MARK}${JSON.stringify(await runFile(JSON.parse(line) as Order))}`);
+  console.log(`\n${RESULT_MARK}${JSON.stringify(await runFile(line))}`);
 await stopShared();
 exitIfLingering(console.log);

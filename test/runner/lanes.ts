@@ -15,22 +15,17 @@ const RARE_GC_FLAGS: readonly string[] = [
   '--single-threaded-gc',
 ];
 
-/** A line that a lane reads: a file, and a regular expression for the titles of its tests. */
-export type Order = readonly [file: string, titles: string];
-
 export interface LaneOptions {
   readonly lanes: number;
   /** These of the files hardly compute. One more lane runs only them, and the others help last. */
   readonly waiting?: readonly string[];
-  /** By file, which of its tests run; default all. */
-  readonly titles?: Readonly<Record<string, RegExp>>;
   readonly env?: NodeJS.ProcessEnv;
   /** Receives a line for each file that has ended, and the whole output of one that has failed. */
   readonly print?: (text: string) => void;
 }
 
 export async function runInLanes(files: readonly string[], options: LaneOptions): Promise<Result> {
-  const { lanes, waiting = [], titles = {}, env = {}, print = console.log } = options;
+  const { lanes, waiting = [], env = {}, print = console.log } = options;
   const busyFiles = files.filter((file) => !waiting.includes(file)).values();
   const waitingFiles = waiting.values();
   const results: Result[] = [];
@@ -39,7 +34,7 @@ export async function runInLanes(files: readonly string[], options: LaneOptions)
     for (const file of queues.values().flatMap((queue) => queue)) {
       lane ??= new Lane(env);
       const begunMs = performance.now();
-      const result = await lane.run([file, titles[file]?.source ?? '']);
+      const result = await lane.run(file);
       results.push(result);
       const isGood = result.failures.length === 0;
       const output = lane.takeOutput();
@@ -93,10 +88,9 @@ class Lane {
     return this.#output.splice(0).join('\n').trimEnd();
   }
 
-  run(order: Order): Promise<Result> {
-    const [file] = order;
+  run(file: string): Promise<Result> {
     this.#files.push(file);
-    this.#process.stdin.write(`${JSON.stringify(order)}\n`);
+    this.#process.stdin.write(`${file}\n`);
     return Promise.race([
       new Promise<Result>((resolve) => (this.#onResult = resolve)),
       this.#ended.then((how) => failed(`${file}\nits process ended (${how}) before its tests`)),

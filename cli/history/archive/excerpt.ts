@@ -5,7 +5,7 @@ import { keptWith, mayBearOnIncidents, tellsNamespaces } from '../../../analysis
 import { isEgressIP, neededFacts } from '../../../analysis/why.ts';
 import type { Cause, ServiceName, StoredEvent } from '../../../core/events/event.ts';
 import { exit, Failure } from '../../shared/failure.ts';
-import { MOST_EVENTS } from '../../shared/log-copy.ts';
+import { MAX_KEPT_EVENTS } from '../../shared/log-copy.ts';
 import { SKEW_MS } from '../../shared/time.ts';
 import { mentions } from '../../tail/address.ts';
 import type { HistoryAsk } from '../at.ts';
@@ -124,11 +124,11 @@ export class Excerpt {
   async namespaceFactsSince(sinceMs: number): Promise<readonly Read[] | undefined> {
     const facts = new Map<string, Read>();
     await this.#files.forEach((line) => {
-      if (facts.size > MOST_EVENTS || !tellsNamespaces(line.object)) return;
+      if (facts.size > MAX_KEPT_EVENTS || !tellsNamespaces(line.object)) return;
       const read = checkedEvent(line, line.text());
       if (read !== undefined) facts.set(line.atMs < sinceMs ? line.object : slotOf(read), read);
     });
-    return facts.size > MOST_EVENTS ? undefined : [...facts.values()];
+    return facts.size > MAX_KEPT_EVENTS ? undefined : [...facts.values()];
   }
 
   /** The successor of a lost log has some of the same nodes, and another cluster has none. */
@@ -196,8 +196,8 @@ export class Excerpt {
 
   #count(bytes: number): void {
     this.#bytes += bytes;
-    if (this.#bytes <= MAX_KEPT_MIB * 2 ** 20 && this.#events.size <= MOST_EVENTS) return;
-    const problem = `the answer needs more than ${MAX_KEPT_MIB} MiB or ${MOST_EVENTS} events`;
+    if (this.#bytes <= MAX_KEPT_MIB * 2 ** 20 && this.#events.size <= MAX_KEPT_EVENTS) return;
+    const problem = `the answer needs more than ${MAX_KEPT_MIB} MiB or ${MAX_KEPT_EVENTS} events`;
     throw new Failure(exit.usage, problem, 'Use --since or --at, or name fewer archives');
   }
 

@@ -1,4 +1,4 @@
-/** What `make clouds` takes from its command line. */
+/** What the tests of this folder take from the command line of `make`. */
 import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
 

@@ -76,7 +76,7 @@ async function assertAgrees(
 }
 
 for (const way of ['ask', 'assist'] as const)
-  describe(`the page and the commands, ${way === 'ask' ? 'in the default way' : 'in assist'}`, function () {
+  describe(`the page and the commands, ${way === 'ask' ? 'by default' : 'in assist'}`, function () {
     this.timeout(300_000);
     if (!hasBrowser())
       return void it('agree', function () {
