@@ -42,20 +42,20 @@ const questions = ({ files }: WidthSite): readonly Command[] => [
 function commandsOf(site: WidthSite): readonly Command[] {
   const { plane, files, size } = site;
   const [bundled, shipped] = [join(plane.folder, 'bundle.tgz'), join(plane.folder, 'tail.txt')];
+  const cluster = `--kubeconfig ${plane.kubeconfig}`;
   const ofLog: readonly Command[] = [
     ...questions(site),
     ['history', 'history', /stopped answering/],
     ['history ADDRESS', `history ${ADDRESS}`, /egress-7/],
     ['diff', 'diff', /difference/],
     ['verify', 'verify', /decisions/],
-    ['support-bundle', `support-bundle --file ${bundled}`, /bundle/],
+    ['support-bundle', `support-bundle --file ${bundled} ${cluster}`, /bundle/],
     ['tail', 'tail --since 1h --no-follow -o json', /egress-7/],
   ];
   const ofDump: readonly Command[] = [
     ...questions(site),
     ['why pod', 'why pod/team-7/web-7', /egress-7/],
   ];
-  const cluster = `--kubeconfig ${plane.kubeconfig}`;
   const from = (source: string, options: string, commands: readonly Command[]) =>
     commands.map(
       ([name, line, found]): Command => [`${name}, ${source}`, `${line} ${options}`, found],
