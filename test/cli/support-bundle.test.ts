@@ -143,6 +143,7 @@ describe('a support bundle', () => {
     };
     const pieces = await clusterPieces({ get }, 'sluice', new AbortController().signal);
     const objects = pieces.filter(({ name }) => name.startsWith('objects/'));
+    assert.equal(new Set(objects.map(({ name }) => name)).size, objects.length);
     const text = (await Promise.all(objects.map(({ read }) => read()))).join();
     assert.doesNotMatch(text, /hunter2|exporter/);
     assert.equal(text.match(/OTEL_EXPORTER_OTLP_HEADERS/g)?.length, 3);
