@@ -174,10 +174,15 @@ async function* gunzip(packed: Bytes, file: string): AsyncGenerator<Buffer> {
     highWaterMark: MAX_STEPS_AHEAD,
     lowWaterMark: MAX_STEPS_AHEAD,
   }) as AsyncIterable<[Buffer]>;
-  for await (const [step] of steps)
-    for (let at = 0; at < step.length; at += CHUNK_BYTES) {
-      yield step.subarray(at, at + CHUNK_BYTES);
-      // Only a turn of the event loop starts the next step.
-      await setImmediate();
-    }
+  try {
+    for await (const [step] of steps)
+      for (let at = 0; at < step.length; at += CHUNK_BYTES) {
+        yield step.subarray(at, at + CHUNK_BYTES);
+        // Only a turn of the event loop starts the next step.
+        await setImmediate();
+      }
+  } finally {
+    // After a reader has stopped early, nobody needs an error in the rest of the file.
+    unpacked.on('error', () => {}).destroy();
+  }
 }
