@@ -77,7 +77,7 @@ describe('a wide cluster', function () {
       const dump = join(folder, name);
       writeList(dump, objectsOf({ ...SMALL, pods: 2_000 }));
       const env = { NODE_OPTIONS: '--max-old-space-size=200' };
-      const { out, err } = await finish(start(['why', 'pod/team-1/web-1901', '--from', dump], env));
+      const { out, err } = await finish(start(['why', 'pod/team-1/web-1801', '--from', dump], env));
       assert.match(out, /egress-1/, err);
     });
 });
