@@ -1,7 +1,7 @@
 /** Finds namespaces for the search of the page, which does not hold them all. */
 import { Snapshot } from '../../analysis/snapshot.ts';
 import { compareNames } from '../../analysis/status.ts';
-import { hasNamespaces, namespacesIn, NO_NAMESPACES } from '../../analysis/why.ts';
+import { hasNamespaces, namespacesIn } from '../../analysis/why.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { type Readable, readLatest } from '../shared/read.ts';
 
@@ -15,7 +15,7 @@ export async function findNamespaces(
 ): Promise<readonly string[]> {
   const list = await readLatest(log, ['watcher'], signal, 'namespacelist.cluster');
   if (!hasNamespaces(new Snapshot({ excluded: undefined }, list)))
-    throw new Failure(exit.unavailable, NO_NAMESPACES);
+    throw new Failure(exit.unavailable, 'the source of this map has no list of namespaces');
   const all = namespacesIn(await readLatest(log, ['watcher'], signal, 'namespacelabels.*'));
   const rank = (name: string): number => (name.startsWith(text) ? 0 : 1);
   return all

@@ -65,7 +65,7 @@ function commandsOf(site: WidthSite): readonly Command[] {
     ...from('files', `--from ${files.dump}`, ofDump),
     ['history ADDRESS, files', `history ${ADDRESS} --from ${shipped}`, /egress-7/],
     ['convert, files', `convert -f ${files.routings}`, /net-1/],
-    ['rehearse a failure, files', `rehearse ${files.failure}`, /moves/],
+    ['rehearse a failure, files', `rehearse ${files.failure}`, /recorded Moved/],
     ['rehearse all manifests, files', `rehearse ${files.repository}`, /egress-7/],
     ['check, API server', `check ${cluster}`, /Kubernetes version/],
     ['drain, API server', `drain ${nodeName(size.nodes - 1)} ${cluster}`, /is drained/],

@@ -68,7 +68,7 @@ export function Search({ model, go }: { readonly model: Model; readonly go: Go }
               </button>
             </li>
           ))}
-          {error !== undefined && <li class="none">Namespaces are unknown. {error}</li>}
+          {error !== undefined && <li class="none">Namespaces are not searched: {error}</li>}
           {found.length === 0 && error === undefined && (
             <li class="none">{isWaiting ? 'Searching …' : 'Nothing found'}</li>
           )}

@@ -98,6 +98,8 @@ describe('the input of --from', () => {
       'mg/mine/new/z.yaml': yaml(mail),
       'mg/addon/state.json': '{"up": true}',
       'mg/addon/run.log': 'apiVersion: [',
+      'mg/addon/system.journal': 'LPKSHHRH',
+      'mg/run.log.bz2': 'BZh11AY&SY',
       'mg/insights-data/config/egressip.yaml': yaml(egressIP('web', '10.0.1.1', 'n2')),
     },
     'a text file from PowerShell': { dump, 'a.txt': Buffer.from(`\uFEFF${yaml(mail)}`, 'utf16le') },
