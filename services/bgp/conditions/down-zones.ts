@@ -2,7 +2,7 @@
 import { familyOf, parseCidr } from '../../../core/address.ts';
 import { idOf } from '../../../core/events/apis.ts';
 import { hostOf } from '../../../core/routing/node-choice.ts';
-import { pathsTo } from '../../../core/routing/paths.ts';
+import { leadsTo } from '../../../core/routing/paths.ts';
 import { hostsInTurn } from '../../../core/routing/turn-labels.ts';
 import type { Arrivals, Snapshot, State } from '../state/state.ts';
 import { isArriving, MAX_ARRIVAL_MS } from './arrivals.ts';
@@ -63,5 +63,5 @@ function isCovered({ paths, subnets }: Snapshot, { sessions }: ZoneSessions): bo
     .flat()
     .flatMap((text) => parseCidr(text) ?? [])
     .filter(({ address }) => families.has(address.family));
-  return paths.length > 0 && cidrs.every((cidr) => pathsTo(paths, cidr).length > 0);
+  return paths.length > 0 && cidrs.every((cidr) => paths.some((path) => leadsTo(path, cidr)));
 }

@@ -5,7 +5,7 @@ import type { Condition, ManagedObject } from '../../../core/events/bgp.ts';
 import { linuxNodes } from '../../../core/node-roles.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { shapeOf } from '../../../core/routing/networks.ts';
-import { pathsTo, readyNodes } from '../../../core/routing/paths.ts';
+import { leadsTo, readyNodes } from '../../../core/routing/paths.ts';
 import { list } from '../../../core/sentences.ts';
 import type { Coverage, Snapshot, State } from '../state/state.ts';
 import { isArriving } from './arrivals.ts';
@@ -33,19 +33,18 @@ function pathless(
     // `withFamilies` reports a family for which the config has no neighbor.
     if (!neighbors.some(({ peer }) => familyOf(peer) === family)) return [];
     // The condition of the RouteAdvertisements reports a copy that is late or cannot be read.
-    const awaited = paths.filter(
-      ({ node }) => coverage.missing.includes(node) || coverage.hasUnknown,
-    );
-    const found = [
-      ...subnets.flatMap((subnet) => pathsTo(paths, subnet)),
-      ...awaited.filter((path) => path.family === family),
-    ];
+    const missing = new Set(coverage.missing);
+    const awaited = paths.filter(({ node }) => missing.has(node) || coverage.hasUnknown);
+    const isCarried = (path: Path): boolean => subnets.some((one) => leadsTo(path, one));
+    if (!isLayer3 && paths.some(isCarried)) return [];
+    const found = [...paths.filter(isCarried), ...awaited.filter((path) => path.family === family)];
     if (found.length === 0) return subnets.map((subnet) => subnet.network);
     if (!isLayer3) return [];
     const ready = readyNodes(state);
+    const expected = new Set(coverage.expected);
     const reached = new Set(found.map(({ node }) => node));
     return routes.routers
-      .filter(({ node, families }) => families.has(family) && coverage.expected.includes(node))
+      .filter(({ node, families }) => families.has(family) && expected.has(node))
       .filter(({ node }) => ready.has(node) && !isArriving(arrivals, node) && !reached.has(node))
       .map(({ node }) => `the IPv${family} subnet of ${node}`);
   });
