@@ -5,7 +5,7 @@ import type { Condition, ManagedObject } from '../../../core/events/bgp.ts';
 import { linuxNodes } from '../../../core/node-roles.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { shapeOf } from '../../../core/routing/networks.ts';
-import { leadsTo, readyNodes } from '../../../core/routing/paths.ts';
+import { leadsTo, type Path, readyNodes } from '../../../core/routing/paths.ts';
 import { list } from '../../../core/sentences.ts';
 import type { Coverage, Snapshot, State } from '../state/state.ts';
 import { isArriving } from './arrivals.ts';
