@@ -133,6 +133,11 @@ describe('the input of --from', () => {
   it('names a damaged file in a subfolder of a must-gather', () =>
     assertAnswer(CHECK, { ...gathered, 'mg/mine/z.yaml': 'apiVersion: [' }, 3, /mine\/z\.yaml/));
 
+  it('names a damaged file whose name only resembles that of a log', () => {
+    const cut = gzipSync(yaml(mail)).subarray(0, 30);
+    return assertAnswer(CHECK, { ...gathered, 'mg/shop.logs.json.gz': cut }, 3, /shop\.logs/);
+  });
+
   it('uses each --from', () =>
     assertAnswer('status --from @/a --from @/dump', { a: yaml(mail), dump }, 1, /mail/));
 
