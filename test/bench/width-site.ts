@@ -109,19 +109,22 @@ function writeFiles(folder: string, objects: Objects) {
   });
   const own = ofKinds(objects, /^EgressIP$/).filter(({ metadata }) => !metadata['labels']);
   const manifests = JSON.parse(JSON.stringify(own.map(asManifest)));
-  const story = (name: string, cluster: Objects, step: object) => {
+  const story = (name: string, cluster: Objects, ...steps: readonly object[]) => {
     const items = { apiVersion: 'v1', kind: 'List', items: cluster };
-    const documents = [items, { step: name, ...step }].map((one) => JSON.stringify(one));
+    const documents = [items, ...steps.map((step) => ({ step: name, ...step }))].map((one) =>
+      JSON.stringify(one),
+    );
     writeFileSync(join(folder, `${name}.yaml`), documents.join('\n---\n'));
     return join(folder, `${name}.yaml`);
   };
   const nodes = ofKinds(objects, /^Node$/);
+  const firstProbes = { advance: '3s' };
   const failure = { reachable: { [nodeName(0)]: false }, advance: '3s' };
   return {
     dump: write('dump.yaml', objects),
     manifests: write('manifests.yaml', manifests),
     routings: write('routings.yaml', ofKinds(objects, /^BGP(Routing|CloudConfiguration)$/)),
-    failure: story('failure', [...nodes, ...own], failure),
+    failure: story('failure', [...nodes, ...own], firstProbes, failure),
     repository: story('repository', nodes, { apply: manifests }),
   };
 }
