@@ -63,6 +63,7 @@ export class LogCopy {
     return {
       async *read({ streams, filter, sinceMs = 0, from, earlier }) {
         const named = earlier && new Set(earlier.subjects);
+        const pattern = filter === undefined ? undefined : patternOf(filter);
         const isWanted = ({
           stream,
           subject,
@@ -75,7 +76,7 @@ export class LogCopy {
           (from === 'last-per-subject' || !isUndated) &&
           (streams.includes('history') || streams.includes(stream)) &&
           writtenMs >= sinceMs &&
-          (filter === undefined || matches(subject, filter));
+          pattern?.test(subject) !== false;
         const wanted = events.filter(isWanted);
         yield* from === 'last-per-subject' ? lastOfEach(wanted) : wanted;
       },
@@ -107,9 +108,9 @@ export function lastOfEach(reads: readonly Read[]): readonly Read[] {
 }
 
 /** The filter is a subject without prefix and component: `egressip.web`, `egressip.*`. */
-function matches(subject: string, filter: string): boolean {
-  const tokens = subject.split('.').slice(2);
-  return filter
+function patternOf(filter: string): RegExp {
+  const tokens = `*.*.${filter}`
     .split('.')
-    .every((one, index) => one === '*' || one === '>' || one === tokens[index]);
+    .map((one) => (one === '*' || one === '>' ? '[^.]+' : RegExp.escape(one)));
+  return new RegExp(`^${tokens.join('\\.')}(\\.|$)`);
 }

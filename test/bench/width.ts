@@ -15,6 +15,7 @@ import { openWidthSite, type WidthSite } from './width-site.ts';
 
 const FACTOR = 10;
 const MAX_GROWTH = 12;
+const MAP_RUNS = 3;
 
 const USAGE =
   'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.cpuUsage())))';
@@ -131,14 +132,23 @@ async function measureMap(programs: string, source: string, options: string) {
   }
 }
 
+/** A collection of garbage can cost more than the answer into which it falls. */
+async function leastOfMap(...args: Parameters<typeof measureMap>) {
+  const least = new Map<string, number>();
+  for (let run = 0; run < MAP_RUNS; run++)
+    for (const [name, seconds] of await measureMap(...args))
+      least.set(name, Math.min(seconds, least.get(name) ?? Infinity));
+  return least;
+}
+
 async function measure(programs: string, factor: number): Promise<ReadonlyMap<string, number>> {
   const site = await openWidthSite(sizeTimes(factor));
   try {
     const costs = new Map<string, number>();
     for (const command of commandsOf(site))
       costs.set(command[0], await cpuOf(programs, site, command));
-    const ofLog = await measureMap(programs, 'log', `--server ${site.plane.natsUrl}`);
-    const ofFiles = await measureMap(programs, 'files', `--from ${site.files.dump}`);
+    const ofLog = await leastOfMap(programs, 'log', `--server ${site.plane.natsUrl}`);
+    const ofFiles = await leastOfMap(programs, 'files', `--from ${site.files.dump}`);
     return new Map([...costs, ...ofLog, ...ofFiles]);
   } finally {
     await site.close();
