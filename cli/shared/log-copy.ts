@@ -111,6 +111,6 @@ export function lastOfEach(reads: readonly Read[]): readonly Read[] {
 function patternOf(filter: string): RegExp {
   const tokens = `*.*.${filter}`
     .split('.')
-    .map((one) => (one === '*' || one === '>' ? '[^.]+' : RegExp.escape(one)));
+    .map((one) => (one === '*' || one === '>' ? '[^.]+' : one.replace(/\W/g, '\\$&')));
   return new RegExp(`^${tokens.join('\\.')}(\\.|$)`);
 }
