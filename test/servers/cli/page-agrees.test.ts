@@ -101,6 +101,11 @@ for (const way of ['ask', 'assist'] as const)
       for (const name of [...site.cluster.nodes.objects.keys()])
         await site.cluster.label(name, { [EGRESS_ASSIGNABLE]: hosts.includes(name) ? '' : null });
       if (way === 'ask') await routeNetworks(site);
+      // A question about an EgressIP that the map does not have yet is refused with 404.
+      await site.cluster.egressIP(questions.egressIP, [questions.address]);
+      const first = await openPage(browser, site.url, complaints);
+      await first.getByText(questions.address).first().waitFor();
+      await first.close();
       pages = await open(site.url, '');
     });
     after(async () => {
