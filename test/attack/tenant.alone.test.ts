@@ -138,7 +138,18 @@ describe('a hostile tenant with claims', function () {
     const late = claimOf('default', 'late');
     await site.cluster.api.apply(late);
     assert.equal((await untilClaim(site.cluster.api, late)).length, 1);
-    const { status } = await site.cluster.api.get(`${ranges}/dmz`);
+    // An address counts as used until its EgressIP has released the pods, which takes two seconds.
+    await eventually('the EgressIPs of the tenant are gone', { withinMs: 30_000 }, async () => {
+      return !JSON.stringify(await site.cluster.api.get(egressIPs)).includes('claim.evil.');
+    });
+    const status = await eventually(
+      'the range counts its holds',
+      { withinMs: 30_000 },
+      async () => {
+        const range = await site.cluster.api.get(`${ranges}/dmz`);
+        return range.status.held === range.status.holds.length && range.status;
+      },
+    );
     assert.ok(status.held >= 1 && status.held <= 2, JSON.stringify(status));
   });
 
