@@ -32,11 +32,11 @@ function pathless(
   return [...byFamily].flatMap(([family, subnets]) => {
     // `withFamilies` reports a family for which the config has no neighbor.
     if (!neighbors.some(({ peer }) => familyOf(peer) === family)) return [];
+    const isCarried = (path: Path): boolean => subnets.some((one) => leadsTo(path, one));
+    if (!isLayer3 && paths.some(isCarried)) return [];
     // The condition of the RouteAdvertisements reports a copy that is late or cannot be read.
     const missing = new Set(coverage.missing);
     const awaited = paths.filter(({ node }) => missing.has(node) || coverage.hasUnknown);
-    const isCarried = (path: Path): boolean => subnets.some((one) => leadsTo(path, one));
-    if (!isLayer3 && paths.some(isCarried)) return [];
     const found = [...paths.filter(isCarried), ...awaited.filter((path) => path.family === family)];
     if (found.length === 0) return subnets.map((subnet) => subnet.network);
     if (!isLayer3) return [];
