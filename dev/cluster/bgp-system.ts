@@ -87,7 +87,7 @@ export class BgpSystem {
 
   async startServices(options: Partial<ServicesOptions> = {}): Promise<void> {
     this.services = await startServices({ plane: this.plane, ...options });
-    await this.services.ready(MAX_WAIT_MS);
+    await this.services.ready();
   }
 
   /** Installs the missing CRDs, and creates the Network. */
@@ -151,13 +151,9 @@ export class BgpSystem {
     return counts;
   }
 
-  /** Waits until nothing has been written for `ms`. */
+  /** Waits until nothing has been written for `ms`. Await the effect that you expect first. */
   untilIdle(ms = 1_000): Promise<WriteCounts> {
-    return untilCountsRest(
-      () => this.writeCounts(),
-      ms,
-      () => this.snapshot(),
-    );
+    return untilCountsRest(this, ms);
   }
 
   /** Asserts that nothing has been written since `before`, nor is for `ms`. */

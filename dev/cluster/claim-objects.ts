@@ -2,7 +2,7 @@
 import { type Api, type ApiObject, openApi, pathOf } from '../controlplane/api.ts';
 import type { ControlPlane } from '../controlplane/controlplane.ts';
 import { tokenOf } from '../controlplane/rights.ts';
-import { eventually, MAX_WAIT_MS } from '../controlplane/wait.ts';
+import { eventually } from '../controlplane/wait.ts';
 
 const apiVersion = 'sluice.dev/v1alpha1';
 export const ranges = `/apis/${apiVersion}/egressipranges`;
@@ -37,7 +37,7 @@ export async function openTenant(plane: ControlPlane, namespace: string): Promis
   });
   const token = await tokenOf(plane.api, namespace, metadata.name);
   const api = openApi({ server: plane.server, token, ca: () => plane.ca });
-  await eventually(`${namespace} may list its claims`, { withinMs: MAX_WAIT_MS }, async () => {
+  await eventually(`${namespace} may list its claims`, async () => {
     return (await api.call('GET', claimsIn(namespace))).status === 200;
   });
   return api;
@@ -50,7 +50,7 @@ export async function untilClaim(
   reason = 'Assigned',
 ): Promise<readonly string[]> {
   let status: { addresses?: string[]; conditions?: { type: string; reason: string }[] } = {};
-  const waiting = { withinMs: MAX_WAIT_MS, everyMs: 50, detail: () => JSON.stringify(status) };
+  const waiting = { everyMs: 50, detail: () => JSON.stringify(status) };
   await eventually(`the claim ${claim.metadata.name} is ${reason}`, waiting, async () => {
     status = (await api.get(pathOf(claim))).status ?? {};
     return status.conditions?.find(({ type }) => type === 'Ready')?.reason === reason;

@@ -11,7 +11,7 @@ import {
   startServices,
 } from '../controlplane/services.ts';
 import { borrowControlPlane } from '../controlplane/shared.ts';
-import { eventually, MAX_WAIT_MS } from '../controlplane/wait.ts';
+import { eventually } from '../controlplane/wait.ts';
 import { Cluster } from './cluster.ts';
 import { assignmentsOf, type EgressIP } from './objects.ts';
 import { assertSameCounts, untilCountsRest, type WriteCounts } from './watched.ts';
@@ -42,7 +42,7 @@ export async function openSystem({
     const login = asAdministrator ? { kubeconfig: plane.kubeconfig } : {};
     const env = { SLUICE_LOG_REPLICAS: String(natsServers), ...options.env };
     system.services = await startServices({ plane, ...login, ...options, env });
-    await system.services.ready(MAX_WAIT_MS);
+    await system.services.ready();
     return system;
   } catch (error) {
     await system.stop();
@@ -80,19 +80,15 @@ export class System extends Cluster {
 
   /** Waits until this collection or stream of `writeCounts` has had a write since `before`. */
   async untilWritten(name: string, before: WriteCounts): Promise<void> {
-    const waiting = { withinMs: MAX_WAIT_MS, detail: () => this.snapshot() };
+    const waiting = { detail: () => this.snapshot() };
     await eventually(`${name} has a new write`, waiting, async () => {
       return (await this.writeCounts())[name] !== before[name];
     });
   }
 
-  /** Waits until nothing has been written for `ms`. Events follow a status after 500 ms. */
+  /** Waits until nothing has been written for `ms`. Await the effect that you expect first. */
   untilIdle(ms = 1_000): Promise<WriteCounts> {
-    return untilCountsRest(
-      () => this.writeCounts(),
-      ms,
-      () => this.snapshot(),
-    );
+    return untilCountsRest(this, ms);
   }
 
   /** Asserts that nothing has been written since `before`, nor is for `ms`. */

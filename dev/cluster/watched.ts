@@ -1,9 +1,12 @@
 /** A collection of the API server, watched: its objects now, and every write since the start. */
-import assert from 'node:assert/strict';
 import { request } from 'node:https';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import type { ControlPlane } from '../controlplane/controlplane.ts';
+import { bodyOf } from '../controlplane/http.ts';
+import type { Services } from '../controlplane/services.ts';
+import { eventually } from '../controlplane/wait.ts';
 
 export interface KubeObject {
   readonly metadata: {
@@ -163,20 +166,29 @@ export async function untilChanged(
 /** How many writes each collection and each stream of the log has had. */
 export type WriteCounts = Readonly<Record<string, number>>;
 
-/** Waits until nothing has been written for `ms`, at most 60 s. */
-export async function untilCountsRest(
-  count: () => Promise<WriteCounts>,
-  ms: number,
-  snapshot: () => string,
-): Promise<WriteCounts> {
-  let before = await count();
-  for (const deadline = Date.now() + 60_000; Date.now() < deadline; ) {
-    await sleep(ms);
-    const now = await count();
-    if (JSON.stringify(now) === JSON.stringify(before)) return now;
-    before = now;
-  }
-  return assert.fail(`something is still being written: ${JSON.stringify(before)}${snapshot()}`);
+interface Counted {
+  readonly services?: Services;
+  writeCounts(): Promise<WriteCounts>;
+  snapshot(): string;
+}
+
+/** A pause of a process, however long, counts as one step of quiet. */
+const QUIET_STEP_MS: number = 100;
+
+/** Waits until nothing has been written while each component has been running for `ms`. */
+export async function untilCountsRest(system: Counted, ms: number): Promise<WriteCounts> {
+  let before = await system.writeCounts();
+  const waiting = { everyMs: 0, detail: () => `: ${JSON.stringify(before)}${system.snapshot()}` };
+  return eventually('nothing is written', waiting, async () => {
+    for (let leftMs = ms; leftMs > 0; leftMs -= QUIET_STEP_MS) {
+      await sleep(Math.min(leftMs, QUIET_STEP_MS));
+      const running = system.services?.all ?? [];
+      await Promise.all(running.map(({ healthUrl }) => bodyOf(`${healthUrl}/healthz`)));
+    }
+    const earlier = before;
+    before = await system.writeCounts();
+    return isDeepStrictEqual(before, earlier) && before;
+  });
 }
 
 /** Throws an error that says what was written, followed by the snapshot. */

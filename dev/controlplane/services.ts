@@ -75,7 +75,7 @@ export interface Services {
   /** Throws when this service was not started. */
   service(name: ServiceName): ServiceProcess;
   /** Waits until every service has caught up; `waiting` receives a line every 2 s. */
-  ready(withinMs: number, waiting?: (line: string) => void): Promise<void>;
+  ready(withinMs?: number, waiting?: (line: string) => void): Promise<void>;
   /** SIGKILL to all at once. */
   kill(): Promise<void>;
   /** Starts all again after `kill` or `stop`; does not wait until they have caught up. */
@@ -121,7 +121,7 @@ export async function startServices(options: ServicesOptions): Promise<Services>
     restart: async () => {
       await kill();
       await start();
-      await allReady(all, MAX_WAIT_MS);
+      await allReady(all);
     },
     service: (name) => named(all, name),
     ready: (...how) => allReady(all, ...how),
@@ -222,7 +222,7 @@ async function newService(
 
 async function allReady(
   all: readonly ServiceProcess[],
-  withinMs: number,
+  withinMs: number = MAX_WAIT_MS,
   waiting: (line: string) => void = () => {},
 ): Promise<void> {
   const began = Date.now();

@@ -5,12 +5,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 export const MAX_WAIT_MS: number = 180_000;
 
 export interface Waiting {
-  readonly withinMs: number;
+  /** `MAX_WAIT_MS` by default. Give a shorter one only where the deadline is what a test checks. */
+  readonly withinMs?: number;
   /** How often to look again. */
   readonly everyMs?: number;
   /** What to add to the error when time is up, such as the end of a log. */
   readonly detail?: () => string;
 }
+
+type Look<T> = () => Promise<T | undefined | false> | T | undefined | false;
 
 /**
  * Looks until `look` gives something other than undefined or false, and returns that. Throws
@@ -18,16 +21,17 @@ export interface Waiting {
  */
 export async function eventually<T>(
   what: string,
-  waiting: Waiting,
-  look: () => Promise<T | undefined | false> | T | undefined | false,
+  ...rest: [look: Look<T>] | [waiting: Waiting, look: Look<T>]
 ): Promise<T> {
-  const deadline = Date.now() + waiting.withinMs;
+  const [waiting, look]: [Waiting, Look<T>] = rest.length === 1 ? [{}, ...rest] : rest;
+  const { withinMs = MAX_WAIT_MS } = waiting;
+  const deadline = Date.now() + withinMs;
   for (;;) {
     const seen = await look();
     if (seen !== undefined && seen !== false) return seen;
     if (Date.now() > deadline) {
       const detail = waiting.detail?.() ?? '';
-      throw new Error(`"${what}" is not so after ${waiting.withinMs / 1000} s${detail}`);
+      throw new Error(`"${what}" is not so after ${withinMs / 1000} s${detail}`);
     }
     await sleep(waiting.everyMs ?? 25);
   }

@@ -32,7 +32,7 @@ export class ClusterManager {
   /** Like `launch`, but resolves when it has handled what exists. */
   async restart(): Promise<void> {
     await this.launch();
-    const waiting = { withinMs: 60_000, detail: () => ` ${this.#failure}` };
+    const waiting = { detail: () => ` ${this.#failure}` };
     await eventually('the cluster manager has started', waiting, () => this.#controller?.isReady);
   }
 

@@ -53,7 +53,7 @@ export async function applyNetworkKinds(api: Api): Promise<void> {
       metadata: { name: `${plural}.${group}` },
       spec: { group, scope: 'Namespaced', names: { kind, plural }, versions },
     });
-    await eventually(`${plural} are served`, { withinMs: 20_000 }, async () => {
+    await eventually(`${plural} are served`, async () => {
       return (await api.call('GET', `/apis/${group}/${version}/${plural}`)).status === 200;
     });
   }

@@ -109,7 +109,7 @@ export class Ovnkube implements EgressIPController {
   async restart(): Promise<void> {
     await this.launch();
     const detail = (): string => `; the end of its log:\n${this.logTail()}`;
-    await eventually('ovnkube has started', { withinMs: 60_000, detail }, async () => {
+    await eventually('ovnkube has started', { detail }, async () => {
       if (!this.isRunning) throw new Error(`ovnkube has ended${detail()}`);
       return isStarted.test(await bodyOf(`http://${this.#metrics}/metrics`));
     });

@@ -113,7 +113,7 @@ describe('a hostile tenant with claims', function () {
     const claims = Array.from({ length: 200 }, (_, index) => claimOf('evil', `many-${index}`));
     await Promise.all([site.failsOver(), ...claims.map((claim) => evil.apply(claim))]);
     console.log(`      failover: ${(await site.failsOver()).toFixed(0)} ms`);
-    const reasons = await eventually('all have an answer', { withinMs: 60_000 }, async () => {
+    const reasons = await eventually('all have an answer', async () => {
       const items: { status?: { conditions?: { reason: string }[] } }[] = (
         await evil.get(claimsIn('evil'))
       ).items;
@@ -129,7 +129,7 @@ describe('a hostile tenant with claims', function () {
       const claim = claimOf('evil', `loop-${round}`);
       await evil.apply(claim);
       slowestMs = Math.max(slowestMs, await site.failsOver());
-      await eventually('it has an answer', { withinMs: 30_000, everyMs: 20 }, async () => {
+      await eventually('it has an answer', { everyMs: 20 }, async () => {
         return (await evil.get(pathOf(claim))).status !== undefined;
       });
       await evil.delete(pathOf(claim));
@@ -139,17 +139,13 @@ describe('a hostile tenant with claims', function () {
     await site.cluster.api.apply(late);
     assert.equal((await untilClaim(site.cluster.api, late)).length, 1);
     // An address counts as used until its EgressIP has released the pods, which takes two seconds.
-    await eventually('the EgressIPs of the tenant are gone', { withinMs: 30_000 }, async () => {
+    await eventually('the EgressIPs of the tenant are gone', async () => {
       return !JSON.stringify(await site.cluster.api.get(egressIPs)).includes('claim.evil.');
     });
-    const status = await eventually(
-      'the range counts its holds',
-      { withinMs: 30_000 },
-      async () => {
-        const range = await site.cluster.api.get(`${ranges}/dmz`);
-        return range.status.held === range.status.holds.length && range.status;
-      },
-    );
+    const status = await eventually('the range counts its holds', async () => {
+      const range = await site.cluster.api.get(`${ranges}/dmz`);
+      return range.status.held === range.status.holds.length && range.status;
+    });
     assert.ok(status.held >= 1 && status.held <= 2, JSON.stringify(status));
   });
 
@@ -215,7 +211,7 @@ describe('a hostile tenant with claims', function () {
       await other.apply(second);
       await untilClaim(other, second);
       await busy.delete(pathOf(granted));
-      await eventually('the address is released', { withinMs: 30_000 }, async () => {
+      await eventually('the address is released', async () => {
         return (await plane.api.call('GET', `${egressIPs}/claim.busy.granted`)).status === 404;
       });
     } finally {

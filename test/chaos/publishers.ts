@@ -86,7 +86,7 @@ async function frozenFor(stage: Stage, chance: Draw, old: Twin, next: Twin): Pro
 async function sentMore(site: Site, user: string): Promise<void> {
   const count = (): number => auditedIn(site.plane).filter((one) => one.user === user).length;
   const before = count();
-  const waiting = { withinMs: 60_000, everyMs: 100 };
+  const waiting = { everyMs: 100 };
   await eventually(`${user} is at work`, waiting, () => count() > before + 10);
 }
 

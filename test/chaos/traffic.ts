@@ -20,7 +20,7 @@ const atLeast = 3;
 const pool = { pool: 'a' };
 const objects = 14;
 /** An API server that has just started answers 404 and 503 for a moment. */
-const patience = { withinMs: 60_000, everyMs: 200 };
+const patience = { everyMs: 200 };
 
 export class Traffic implements Nodes {
   readonly #api: Api;

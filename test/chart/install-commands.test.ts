@@ -118,7 +118,7 @@ function describeInstallations(
       for (const path of [egressIPs, ...objects.map(pathOf)]) await api.delete(path);
       if (options.cloud !== true) return;
       await api.delete(CLOUD_PRIVATE_IP_CONFIGS);
-      await eventually('the cloud has released the address', { withinMs: 60_000 }, async () => {
+      await eventually('the cloud has released the address', async () => {
         return (await api.get(CLOUD_PRIVATE_IP_CONFIGS)).items.length === 0;
       });
     }

@@ -129,7 +129,7 @@ describe('the installed chart', function () {
       await system.servers[index]?.child.kill();
       await cluster.egressIP(`down-${index}`, [`10.0.7.${20 + index}`]);
       const isAssigned = (): boolean => cluster.assignments(`down-${index}`) !== '';
-      await cluster.until('the address has a node', isAssigned, 60_000);
+      await cluster.until('the address has a node', isAssigned);
       await system.servers[index]?.child.start();
     }
   });
@@ -180,7 +180,7 @@ describe('the installed chart', function () {
       '--since=1h',
       '--no-follow',
     ];
-    await eventually('the assigner has decided', { withinMs: 60_000, everyMs: 500 }, async () =>
+    await eventually('the assigner has decided', { everyMs: 500 }, async () =>
       /10\.0\.8\.1 .*spare/.test((await run('node', tail, { env })).out),
     );
     assert.equal((await shell(system, commandsWith('--replicas=2'))).status, 0);

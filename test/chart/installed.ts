@@ -11,7 +11,7 @@ import { answers, bodyOf } from '../../dev/controlplane/http.ts';
 import { temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { PoolsWebhook, WEBHOOK_NAME } from '../../dev/controlplane/pools-webhook.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
-import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import {
   asArgs,
   chart,
@@ -133,14 +133,10 @@ export class Installed {
     for (const [service, { child, url }] of this.components) {
       let why = '';
       const detail = (): string => `: ${why}\n${child.logTail(8)}`;
-      await eventually(
-        `${service} is ready`,
-        { withinMs: MAX_WAIT_MS, everyMs: 100, detail },
-        async () => {
-          why = await bodyOf(`${url}/readyz`);
-          return answers(`${url}/readyz`);
-        },
-      );
+      await eventually(`${service} is ready`, { everyMs: 100, detail }, async () => {
+        why = await bodyOf(`${url}/readyz`);
+        return answers(`${url}/readyz`);
+      });
     }
   }
 

@@ -127,7 +127,7 @@ describe('the life of the chart', function () {
         const { api } = system.plane;
         await succeed('uninstall', 'sluice', '--no-hooks', '--ignore-not-found');
         await api.delete(CRDS);
-        await eventually('no CRD is left', { withinMs: 60_000, everyMs: 200 }, async () => {
+        await eventually('no CRD is left', { everyMs: 200 }, async () => {
           return (await api.get(CRDS)).items.length === 0;
         });
       });

@@ -14,7 +14,7 @@ import { run } from '../../dev/controlplane/helm.ts';
 import { temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { projectPath } from '../../dev/controlplane/services.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
-import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import { ClusterManager } from '../../dev/emulators/built-in-controller.ts';
 import { documented, documentedBlock } from '../e2e/documented.ts';
 import { steps } from '../hooks.ts';
@@ -171,7 +171,7 @@ describe('the page on OLM', function () {
   it('returns the label of a drained node in the uninstall, and leaves no rights', async () => {
     const metadata = async () => (await system.plane.api.get(`${NODES}/worker-1`)).metadata;
     await shell('kubectl annotate node worker-1 sluice.dev/drain=true');
-    await eventually('the node has lost its label', { withinMs: MAX_WAIT_MS }, async () => {
+    await eventually('the node has lost its label', async () => {
       return REMOVED_LABEL in (await metadata()).annotations;
     });
     await shell(documented(PAGE, '"SLUICE_TAKE_OVER": "never"'));

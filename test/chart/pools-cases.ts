@@ -11,7 +11,7 @@ import { run, type Values } from '../../dev/controlplane/helm.ts';
 import { WEBHOOK_VALUES } from '../../dev/controlplane/pools-webhook.ts';
 import { tokenOf } from '../../dev/controlplane/rights.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
-import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import { reminderRequest } from '../../services/publisher/reconcile/requests.ts';
 
 export const inPools: Values = {
@@ -34,7 +34,7 @@ export const on = (node: string): { items: object[] } => ({
 
 /** A busy machine can take longer than the second that the webhook has. Other failures count. */
 export const patiently = <T>(attempt: () => Promise<T>): Promise<T> =>
-  eventually('the webhook answers in time', { withinMs: MAX_WAIT_MS }, async () => {
+  eventually('the webhook answers in time', async () => {
     const result = await attempt();
     return !/deadline exceeded|Client\.Timeout/.test(JSON.stringify(result)) && result;
   });

@@ -9,7 +9,7 @@ import { RARE_GC, repository } from '../../dev/controlplane/go-module.ts';
 import { helms, run } from '../../dev/controlplane/helm.ts';
 import { temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
-import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import { lacks } from '../lacks.ts';
 
 export const HELMS = ['Helm 3', 'Helm 4'] as const;
@@ -60,7 +60,7 @@ export async function serveManagedOpenShift(api: Api): Promise<void> {
       metadata: { name: `${plural}.${group}` },
       spec: { group, scope: 'Cluster', names: { kind, plural }, versions },
     });
-    await eventually(`${group} is served`, { withinMs: MAX_WAIT_MS }, async () => {
+    await eventually(`${group} is served`, async () => {
       return (await api.call('GET', `/apis/${group}/${name}`)).status === 200;
     });
   }

@@ -71,14 +71,10 @@ export async function runHook(
 export async function runJob(system: Installed, programs: string, name: string): Promise<Ran> {
   const { api } = system.plane;
   const job = `/apis/batch/v1/namespaces/${namespace}/jobs/sluice-${name}`;
-  const pod = await eventually(
-    'Helm starts the Job',
-    { withinMs: 60_000, everyMs: 200 },
-    async () => {
-      const { status, body } = await api.call('GET', job);
-      return status === 200 && !body.status.startTime && (body.spec.template.spec as PodSpec);
-    },
-  );
+  const pod = await eventually('Helm starts the Job', { everyMs: 200 }, async () => {
+    const { status, body } = await api.call('GET', job);
+    return status === 200 && !body.status.startTime && (body.spec.template.spec as PodSpec);
+  });
   const here = { '/sluice/bin/': `${join(programs, 'bin')}/` };
   const hook = await runPod({ ...system.place, here }, name, pod);
   const now = new Date().toISOString();

@@ -19,7 +19,7 @@ import { bundle, type Installed, openInstalled } from './installed.ts';
 const REST_MS = 1_200;
 const SAMPLES = 10;
 
-const waiting = { withinMs: 60_000, everyMs: 100 } as const;
+const waiting = { everyMs: 100 } as const;
 
 export class Site {
   readonly installed: Installed;
@@ -116,7 +116,7 @@ export class Site {
   async untilAtRest(): Promise<void> {
     const { components } = this.installed;
     const logs = (): string => [...components.values()].map((one) => one.child.logTail(5)).join();
-    await untilCountsRest(async () => this.#writes(), REST_MS, logs);
+    await untilCountsRest({ writeCounts: async () => this.#writes(), snapshot: logs }, REST_MS);
   }
 
   async #eventsOfFineStatus(): Promise<number> {

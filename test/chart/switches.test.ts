@@ -130,7 +130,7 @@ describe('an upgrade that changes rights', function () {
     assert.deepEqual(await site.api.get(made), before);
 
     await site.upgrade(on);
-    await eventually('the address is released', { withinMs: 30_000 }, async () => {
+    await eventually('the address is released', async () => {
       return (await site.api.call('GET', made)).status === 404;
     });
     const { holds } = (await site.api.get(pathOf(range))).status;

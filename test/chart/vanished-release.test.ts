@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { egressIPObject, egressIPs } from '../../dev/cluster/objects.ts';
 import type { Values } from '../../dev/controlplane/helm.ts';
-import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import { ask } from '../cli/direct/ask.ts';
 import { steps } from '../hooks.ts';
 import { type Installed, openInstalled } from './installed.ts';
@@ -64,14 +64,10 @@ for (const guard of ['policy', 'webhook'])
       (await findings(...flags)).find(({ check }) => check === 'policy for pools')?.state;
 
     const untilBuiltIn = (assigns: boolean) =>
-      eventually(
-        `the built-in controller assigns: ${assigns}`,
-        { withinMs: MAX_WAIT_MS },
-        async () => {
-          const { body } = await assignBuiltIn(system.plane, `${WEB}?dryRun=All`);
-          return (body.status?.items?.[0]?.node === 'outside') === assigns;
-        },
-      );
+      eventually(`the built-in controller assigns: ${assigns}`, async () => {
+        const { body } = await assignBuiltIn(system.plane, `${WEB}?dryRun=All`);
+        return (body.status?.items?.[0]?.node === 'outside') === assigns;
+      });
 
     it('is no problem while its release exists, wherever check looks', async () => {
       await install(inPools);

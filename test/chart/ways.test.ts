@@ -136,7 +136,7 @@ describe('the chart beside the built-in controller', function () {
     ];
     const assign = (query: string) =>
       builtIn.call('PATCH', web + query, patch, 'application/json-patch+json');
-    await eventually('the policy applies', { withinMs: 60_000, everyMs: 100 }, async () => {
+    await eventually('the policy applies', { everyMs: 100 }, async () => {
       const { status, body } = await assign('?dryRun=All');
       return status === 200 && body.status?.items[0].node !== 'b';
     });
@@ -144,7 +144,7 @@ describe('the chart beside the built-in controller', function () {
     const mark = { metadata: { annotations: { [markKey]: '50001' } } };
     // The platform's policy would deny it, too.
     for (const object of platformPolicy) await api.delete(pathOf(object));
-    await eventually('marks are denied', { withinMs: 60_000, everyMs: 100 }, async () => {
+    await eventually('marks are denied', { everyMs: 100 }, async () => {
       const denial = await publisher.patch(`${web}?dryRun=All`, mark).catch(String);
       return /may not write marks/.test(String(denial));
     });

@@ -91,25 +91,21 @@ export function describeClaimsOf({ commit, version, hasRecords }: Release) {
 
     /** The annotations that a backup needs. They follow the statuses, so this waits for them. */
     function untilRecorded(): Promise<object> {
-      return eventually(
-        'the record and the receipts are written',
-        { withinMs: 30_000 },
-        async () => {
-          const range = await today.api.get(`${ranges}/dmz`);
-          const record = range.metadata.annotations?.['sluice.dev/record'] ?? '';
-          const countOf = (wanted: string): number =>
-            [...parseRecord('dmz', record, true)].filter(({ state }) => state === wanted).length;
-          if (countOf('used') !== granted.size || countOf('held') !== granted.size) return false;
-          const keys: string[] = [];
-          for (const [claim, addresses] of granted) {
-            const { annotations = {} } = (await today.api.get(pathOf(claim))).metadata;
-            const key = annotations['sluice.dev/restore-key'];
-            if (!key || annotations['sluice.dev/addresses'] !== addresses.join()) return false;
-            keys.push(key);
-          }
-          return record.startsWith('complete ') && { record, keys };
-        },
-      );
+      return eventually('the record and the receipts are written', async () => {
+        const range = await today.api.get(`${ranges}/dmz`);
+        const record = range.metadata.annotations?.['sluice.dev/record'] ?? '';
+        const countOf = (wanted: string): number =>
+          [...parseRecord('dmz', record, true)].filter(({ state }) => state === wanted).length;
+        if (countOf('used') !== granted.size || countOf('held') !== granted.size) return false;
+        const keys: string[] = [];
+        for (const [claim, addresses] of granted) {
+          const { annotations = {} } = (await today.api.get(pathOf(claim))).metadata;
+          const key = annotations['sluice.dev/restore-key'];
+          if (!key || annotations['sluice.dev/addresses'] !== addresses.join()) return false;
+          keys.push(key);
+        }
+        return record.startsWith('complete ') && { record, keys };
+      });
     }
 
     /** Each version leaves a claim, a hold, and a stranger who asks for the held address. */
@@ -119,7 +115,7 @@ export function describeClaimsOf({ commit, version, hasRecords }: Release) {
       granted.set(stays, await create(stays));
       const addresses = await create(leaves);
       await today.api.delete(pathOf(leaves));
-      await eventually('the address is held', { withinMs: 30_000 }, async () => {
+      await eventually('the address is held', async () => {
         const { objects, holds } = await stored();
         return objects.length === granted.size && holds.length === granted.size;
       });
@@ -203,7 +199,7 @@ export function describeClaimsOf({ commit, version, hasRecords }: Release) {
       const groups = [{ name: 'main', addresses: ['10.0.8.1-10.0.40.255'] }];
       await today.api.patch(path, { spec: { groups } });
       await addLongHolds(today.api, path, 700);
-      await eventually('the record is packed', { withinMs: 30_000 }, async () => {
+      await eventually('the record is packed', async () => {
         const { metadata, status } = await today.api.get(path);
         return (
           status.held === 700 && metadata.annotations?.['sluice.dev/record']?.includes('packed')

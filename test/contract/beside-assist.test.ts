@@ -99,7 +99,7 @@ describe('Sluice that assists the built-in controller', function () {
     try {
       await assertNoMove(site, async () => {
         await site.post(nodes, { apiVersion: 'v1', kind: 'Node', metadata: { name: 'joining' } });
-        await eventually('drain names the joining node', { withinMs: 30_000 }, async () => {
+        await eventually('drain names the joining node', async () => {
           await assert.rejects(drainCommand(cluster, ask, screen), /n5 is not drained/);
           return /n5 needs the label .* while node joining has no valid/.test(screen.text());
         });

@@ -41,14 +41,14 @@ for (const way of ['assist', 'pools', 'never'] as const)
     async function claim(name: string) {
       await site.api.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
       await site.post(claimsIn(name), claimIn(name));
-      await site.until('it has an EgressIP', () => egressIPOf(name) !== undefined, 30_000);
+      await site.until('it has an EgressIP', () => egressIPOf(name) !== undefined);
     }
 
     async function markWhenReady(namespace: string) {
       await untilClaim(site.api, claimIn(namespace));
       const nodes = () => egressIPOf(namespace)?.status?.items?.map(({ node }) => node);
       const isDone = () => markOf(namespace) !== undefined && nodes()?.sort().join() === 'a,b';
-      await site.until('it has nodes and a mark', isDone, 30_000);
+      await site.until('it has nodes and a mark', isDone);
       return markOf(namespace);
     }
 
@@ -85,11 +85,11 @@ for (const way of ['assist', 'pools', 'never'] as const)
         const { name, labels } = metadata;
         await site.post(egressIPs, { apiVersion, kind, metadata: { name, labels }, spec });
         await site.manager.launch();
-        await site.until('the mark is given twice', () => markOf('gap') === '50000', 30_000);
+        await site.until('the mark is given twice', () => markOf('gap') === '50000');
         await site.restartSluice();
         await site.api.delete(path);
         const isBack = () => egressIPOf('gap') !== undefined && markOf('gap') === undefined;
-        await site.until('it is back', isBack, 30_000);
+        await site.until('it is back', isBack);
         await site.manager.stop();
         await site.manager.launch();
         assert.equal(await markWhenReady('gap'), '50001');
@@ -113,11 +113,11 @@ for (const way of ['assist', 'pools', 'never'] as const)
       await site.post(claimsIn('shop'), next);
       const [address = ''] = await untilClaim(site.api, next);
       const host = (): string => site.placements.get(address) ?? '';
-      await site.until('it has a node', () => host() !== '', 30_000);
+      await site.until('it has a node', () => host() !== '');
       for (let move = 0; move < 2; move++) {
         const from = host();
         await site.label(from, { [EGRESS_ASSIGNABLE]: null });
-        await site.until('it has moved', () => !['', from].includes(host()), 30_000);
+        await site.until('it has moved', () => !['', from].includes(host()));
         assert.deepEqual(sourcesOfPodIn('shop'), [address]);
         await site.label(from, assignable);
       }

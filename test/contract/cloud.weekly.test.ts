@@ -35,7 +35,7 @@ describe(`the contract for clouds, with ${whichManager}`, function () {
     (await site.api.call('GET', path)).body.spec?.node ?? '';
 
   const untilRequested = (isWanted: (node: string) => boolean): Promise<unknown> => {
-    const waiting = { withinMs: 60_000, detail: () => site.snapshot() };
+    const waiting = { detail: () => site.snapshot() };
     return eventually('the request is as expected', waiting, async () =>
       isWanted(await requested()),
     );

@@ -119,10 +119,8 @@ describe(`sluice --direct beside ${whichManager}`, function () {
     let said = '';
     for (const stream of [child.stdout, child.stderr]) stream?.on('data', (part) => (said += part));
     try {
-      await eventually(
-        'the page has an address',
-        { withinMs: 60_000, detail: () => said },
-        async () => /http:\S+/.test(said),
+      await eventually('the page has an address', { detail: () => said }, async () =>
+        /http:\S+/.test(said),
       );
       const url = new URL(/http:\S+/.exec(said)?.[0] ?? '');
       const cookie = (await fetch(url, { redirect: 'manual' })).headers.get('set-cookie') ?? '';

@@ -32,7 +32,7 @@ export class EgressSite extends Cluster {
       const metadata = { name: BUILT_IN_NAMESPACE };
       await api.apply({ apiVersion: 'v1', kind: 'Namespace', metadata });
       await api.apply(platformCrd());
-      await eventually('EgressIPs are served', { withinMs: 20_000 }, async () => {
+      await eventually('EgressIPs are served', async () => {
         return (await api.call('GET', egressIPs)).status === 200;
       });
       await site.watch();

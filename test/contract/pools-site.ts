@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { EGRESS_ASSIGNABLE, EGRESS_NODE_SELECTOR, type Labels } from '../../core/annotations.ts';
 import { type EgressIP, egressIPs, markKey } from '../../dev/cluster/objects.ts';
 import type { Audited } from '../../dev/controlplane/audit.ts';
-import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import { BUILT_IN_USER } from '../../dev/emulators/built-in/requests.ts';
 import { assignable, placedIn, Site } from '../servers/cluster/beside-site.ts';
 import { patientProbes } from '../servers/cluster/beside-steps.ts';
@@ -70,7 +70,7 @@ export async function blockStart(site: Site, name: string, address: string): Pro
   await site.request(name, [address], 'network-zone=dmz');
   await site.chart.webhook?.kill();
   await site.manager.launch();
-  const waiting = { withinMs: MAX_WAIT_MS, everyMs: 250, detail: () => site.snapshot() };
+  const waiting = { everyMs: 250, detail: () => site.snapshot() };
   await eventually('the mark keeps failing', waiting, () => failedPatches(site, name).length >= 4);
   assert.equal(markOf(site, name), undefined);
 }

@@ -189,7 +189,7 @@ export class RoutingSite extends Cluster {
   }
 
   eventually<T>(what: string, look: () => T | undefined | false): Promise<T> {
-    return eventually(what, { withinMs: 30_000, detail: () => this.snapshot() }, look);
+    return eventually(what, { detail: () => this.snapshot() }, look);
   }
 
   override snapshot(): string {

@@ -132,8 +132,10 @@ describe(`routings beside ${whichManager}`, function () {
     await system.until('its RouteAdvertisements is gone', () => {
       return system.names('routeadvertisements').length === 0;
     });
+    const reason = (): string => system.condition(ROUTINGS, 'net3', 'CUDNCreated')?.reason;
+    await system.until('it is withdrawing', () => reason() === 'Withdrawing');
     await system.untilIdle();
-    assert.equal(system.condition(ROUTINGS, 'net3', 'CUDNCreated')?.reason, 'Withdrawing');
+    assert.equal(reason(), 'Withdrawing');
     assert.deepEqual(advertised(), [subnetOf(3)]);
     if (tested.needsAdvertisements && OVNKUBE !== '') {
       await assert.rejects(startManager(), /ovnkube has ended/);

@@ -178,7 +178,7 @@ describe('a takeover from the built-in controller, and the way back', function (
     await sluice?.stop();
     const names = ['watcher', 'assigner', 'publisher'] as const;
     sluice = await startServices({ plane: system.plane, names, env });
-    await sluice.ready(30_000);
+    await sluice.ready();
   }
 
   /** Each node that the address of an EgressIP was ever on. */
@@ -190,7 +190,9 @@ describe('a takeover from the built-in controller, and the way back', function (
 
   it('moves no address, and then serves pools', async () => {
     await runSluice({ SLUICE_MODE: 'shadow' });
+    const before = await system.untilIdle();
     await system.egressIP('old', ['10.0.6.30']);
+    await system.untilWritten('assigner', before);
     await system.untilIdle();
     // Sluice has chosen lan-1. The built-in controller adopts another choice at its start.
     await system.label('lan-2', labels);

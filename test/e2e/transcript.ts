@@ -59,7 +59,7 @@ export async function assertPrints(step: Step, run: (commands: string) => Promis
   const { commands } = step;
   let printed = await run(commands);
   if (onlyReads.test(commands)) {
-    const waiting = { withinMs: 30_000, everyMs: 500, detail: () => `:\n${printed}` };
+    const waiting = { everyMs: 500, detail: () => `:\n${printed}` };
     await eventually('it prints what the page shows', waiting, async () => {
       if (!fits(printed, step)) printed = await run(commands);
       return fits(printed, step);

@@ -94,7 +94,7 @@ describe('the Python examples', function () {
     await log.append('watcher', events, await log.endOf('watcher'), forever);
     await log.close();
     const followed = () => printed.get('follow-log.py')?.map((line) => line.split(' ').at(-1));
-    await eventually('follow-log.py has the last event', { withinMs: 60_000 }, async () =>
+    await eventually('follow-log.py has the last event', async () =>
       followed()?.includes(summaries.at(-1)),
     );
     assert.deepEqual(followed(), summaries);
@@ -105,7 +105,6 @@ describe('the Python examples', function () {
   const untilMirrored = (...numbers: readonly number[]) =>
     eventually(
       `follow-addresses.py has ${numbers.join()}`,
-      { withinMs: 60_000 },
       async () => JSON.stringify(states().at(-1)) === JSON.stringify(rowsOf(...numbers)),
     );
 

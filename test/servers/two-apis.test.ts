@@ -185,6 +185,8 @@ describe('the API v1beta1', function () {
     );
 
     await remove('bgproutings', 'vms');
+    const isWithdrawn = (): boolean => system.names('routeadvertisements').length === before.length;
+    await system.until('its RouteAdvertisements is gone', isWithdrawn);
     await system.untilIdle();
     assert.deepEqual(system.names('routeadvertisements'), before);
     const after = system.get(networks, 'vm-network').metadata;

@@ -46,7 +46,7 @@ export async function applyFrrCrds(
   for (const crd of frrCrds(source, shape)) await api.apply(crd);
   await api.apply({ ...frrNamespace, metadata: { name: namespace } });
   for (const plural of ['frrconfigurations', 'bgpsessionstates', 'frrnodestates'])
-    await eventually(`${plural} are served`, { withinMs: 20_000 }, async () => {
+    await eventually(`${plural} are served`, async () => {
       return (await api.call('GET', `${served}/${plural}`)).status === 200;
     });
 }

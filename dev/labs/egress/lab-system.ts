@@ -100,7 +100,7 @@ export class LabSystem {
   /** Waits until the watcher reaches every node. */
   async untilReachable(): Promise<void> {
     const url = `${this.system.services.service('watcher').healthUrl}/metrics`;
-    await eventually('every node is reachable', { withinMs: 60_000 }, async () =>
+    await eventually('every node is reachable', async () =>
       /^sluice_unreachable_nodes\S* 0$/m.test(await bodyOf(url)),
     );
   }

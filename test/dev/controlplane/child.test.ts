@@ -8,7 +8,7 @@ import { answers } from '../../../dev/controlplane/http.ts';
 import { isAlive } from '../../../dev/controlplane/run-id.ts';
 import { freePort } from '../../../dev/controlplane/port.ts';
 import { supervise } from '../../../dev/controlplane/services.ts';
-import { eventually, MAX_WAIT_MS } from '../../../dev/controlplane/wait.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 
 describe('a child process of the tests', () => {
   let folder = '';
@@ -52,7 +52,7 @@ describe('a child process of the tests', () => {
     await assert.rejects(child.start(), /ended \(exit code 3\); the end of its log:\nno port/);
     // Node itself may need longer to start than the child is given.
     const ready = async (): Promise<boolean> => {
-      await eventually('it has started', { withinMs: MAX_WAIT_MS }, () => child.logTail() !== '');
+      await eventually('it has started', () => child.logTail() !== '');
       return false;
     };
     await make('console.log("thinking"); setInterval(() => {}, 1000)', {
@@ -75,7 +75,7 @@ describe('a child process of the tests', () => {
     assert.deepEqual(lines, []);
     const { pid } = child;
     process.kill(pid, 'SIGKILL');
-    await eventually('it runs again', { withinMs: MAX_WAIT_MS }, () => lines.length >= 2);
+    await eventually('it runs again', () => lines.length >= 2);
     assert.deepEqual(lines, [
       'the server ended (SIGKILL); it is started again in 1 s',
       `the server runs again as process ${child.pid}`,

@@ -13,7 +13,7 @@ import { describeRealBgp } from './describe.ts';
 /** Each stored object meets this many candidates, which makes 1,000 pairs. */
 const STORED = 100;
 const CANDIDATES = 10;
-const soon = { withinMs: 30_000, everyMs: 10 };
+const soon = { everyMs: 10 };
 const ROUTE = '10.7.0.0/16';
 
 const timers = (holdTime: string, keepaliveTime: string) => ({ holdTime, keepaliveTime });

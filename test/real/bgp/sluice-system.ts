@@ -114,7 +114,7 @@ export async function openSluiceOnFrr(
 async function knowsNodes({ api }: BgpSystem, namespace: string): Promise<void> {
   const routers = [{ asn: localAsn, neighbors: [{ address: '10.0.1.47' }] }];
   const faulty = frrConfiguration('faulty', { bgp: { routers } }, { namespace });
-  await eventually('the webhook knows the nodes', { withinMs: 30_000, everyMs: 50 }, async () => {
+  await eventually('the webhook knows the nodes', { everyMs: 50 }, async () => {
     const path = `${within(namespace, frrConfigurations)}?dryRun=All`;
     return (await api.call('POST', path, faulty)).status === 403;
   });

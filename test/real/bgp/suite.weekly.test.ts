@@ -66,11 +66,7 @@ describeRealBgp('make test-e2e with real FRR', function (ground) {
     });
     const run = await suite.start(['test-e2e', profile]);
     await run.untilSaid(/^(passed|FAILED|not run) .*restart of FRR/m);
-    await eventually(
-      'each has the route',
-      { withinMs: 30_000 },
-      async () => (await routed()) === 4,
-    );
+    await eventually('each has the route', async () => (await routed()) === 4);
     const { code, said } = await run.ended;
     assert.match(said, /^7 passed, 0 failed/m);
     assert.deepEqual([code, await routed()], [0, 0]);

@@ -140,11 +140,7 @@ describeRealEgress('sluice reach', function (ground) {
   it("reports the gap of a cut cable as the lab's own packets show it", async () => {
     const child = begin(`blue --echo ${ECHO} --duration 15s -o json`);
     const ended = finish(child);
-    await eventually(
-      'the pod asks',
-      { withinMs: 60_000 },
-      () => child.stderr?.readableDidRead === true,
-    );
+    await eventually('the pod asks', () => child.stderr?.readableDidRead === true);
     await sleep(2_000);
     const cutMs = Date.now();
     const { outMs, answerMs, from, to } = await sluice.moves('blue', (host) =>

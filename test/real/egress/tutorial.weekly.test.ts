@@ -81,7 +81,7 @@ describeRealEgress('the manual', function (ground) {
     const [file, ...words] = lab.within('outside', ['sh', '-c', serverCommand]);
     server = spawn(file, words, { env, detached: true, stdio: 'ignore' });
     const request = lab.within('outside', ['curl', '-s', '127.0.0.1:8080']).join(' ');
-    await eventually('the server answers', { withinMs: 60_000 }, async () => {
+    await eventually('the server answers', async () => {
       return (await run(request)) === '127.0.0.1\n';
     });
   }
@@ -103,7 +103,7 @@ describeRealEgress('the manual', function (ground) {
   /** What the scheduler and the kubelet report. */
   async function startPod(): Promise<void> {
     const { api } = system;
-    await eventually('the pod exists', { withinMs: 60_000 }, async () => {
+    await eventually('the pod exists', async () => {
       return (await api.call('GET', POD)).status === 200;
     });
     const binding = { metadata: { name: 'blue' }, target: { name: 'control' } };

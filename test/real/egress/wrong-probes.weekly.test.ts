@@ -81,7 +81,7 @@ describeRealEgress('a watcher on the egress node worker-2', function (ground) {
     });
     try {
       const { isReady } = standby.service('watcher');
-      await eventually('the standby is warm', { withinMs: 60_000 }, isReady);
+      await eventually('the standby is warm', isReady);
       assert.deepEqual(await pathAfter(loseTunnels), ['worker-1']);
     } finally {
       await standby.stop();

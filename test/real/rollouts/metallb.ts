@@ -28,7 +28,7 @@ export async function playMetalLb(api: Api, peerAddress: string): Promise<() => 
   await api.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'metallb-system' } });
   const spec = { myASN: 65_001, peerASN: 64_512, peerAddress };
   const peer = { apiVersion: 'metallb.io/v1beta2', kind: 'BGPPeer', metadata: { name: 'uplink' } };
-  await eventually('BGPPeers are served', { withinMs: 30_000, everyMs: 200 }, async () => {
+  await eventually('BGPPeers are served', { everyMs: 200 }, async () => {
     return (await api.call('POST', PEERS, { ...peer, spec })).status === 201;
   });
   const stop = new AbortController();

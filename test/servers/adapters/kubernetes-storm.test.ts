@@ -62,7 +62,7 @@ function change(name: string, round: number): KubeRequest {
 
 /** Each fault lasts until the watch has reported it, and begins while the watch delivers. */
 async function hurt({ apiserver }: ControlPlane, store: Store, troubles: string[]): Promise<void> {
-  const waiting = { withinMs: 60_000, detail: () => `\n${troubles.join('\n')}` };
+  const waiting = { detail: () => `\n${troubles.join('\n')}` };
   const untilGrown = (what: string, count: () => number, by: number): Promise<unknown> => {
     const before = count();
     return eventually(what, waiting, () => count() >= before + by);
@@ -121,7 +121,7 @@ describe('a watch of a kube-apiserver that is killed twice and frozen once', fun
       ...[...store.objects].filter(([uid]) => !truth.objects.has(uid)).map(String),
     ];
     const detail = (): string => `\n${differences().join('\n')}\n${troubles.join('\n')}`;
-    const alike = { withinMs: 30_000, detail };
+    const alike = { detail };
     // A write that was given up may still arrive.
     await eventually('the reader knows what is there', alike, async () => {
       const objects = await cluster.list(egressIPs, patient);

@@ -6,7 +6,7 @@ import { kubeconfig } from '../../../adapters/kubernetes/kubeconfig.ts';
 import type { KubeAnswer, KubeRequest, WatchEvent } from '../../../core/ports.ts';
 import { type ControlPlane, startControlPlane } from '../../../dev/controlplane/controlplane.ts';
 import { applyCrds, chartCrds } from '../../../dev/controlplane/crd.ts';
-import { eventually, MAX_WAIT_MS } from '../../../dev/controlplane/wait.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 import { brief, egressIPs } from '../../adapters/kubernetes-setting.ts';
 import { steps } from '../../hooks.ts';
 
@@ -65,14 +65,10 @@ describe('the Kubernetes adapter, on a real kube-apiserver', () => {
 
   it('reads the default selector even of objects that are older than the field', async () => {
     await applyCrds(plane.api, 'plain');
-    const selector = await eventually(
-      'the new CRD is in effect',
-      { withinMs: MAX_WAIT_MS },
-      async () => {
-        const old = await cluster.get(`${egressIPs}/old`, patient);
-        return property(old.body, 'spec', 'egressNodeSelector');
-      },
-    );
+    const selector = await eventually('the new CRD is in effect', async () => {
+      const old = await cluster.get(`${egressIPs}/old`, patient);
+      return property(old.body, 'spec', 'egressNodeSelector');
+    });
     assert.deepEqual(selector, defaultSelector);
   });
 
@@ -124,7 +120,7 @@ describe('the Kubernetes adapter, on a real kube-apiserver', () => {
     assert.equal(await cluster.hasStatusSubresource(egressIPs, patient), false);
     await applyCrds(plane.api, 'status');
     // Discovery is updated apart from the paths that it lists.
-    await eventually('discovery lists it', { withinMs: MAX_WAIT_MS }, async () =>
+    await eventually('discovery lists it', async () =>
       JSON.stringify(await plane.api.get('/apis/k8s.ovn.org/v1')).includes('egressips/status'),
     );
     assert.equal(await cluster.hasStatusSubresource(egressIPs, patient), true);

@@ -213,7 +213,7 @@ describe("a company's NATS", () => {
     const publisher = await open({ limits: { historyBytes: 2 ** 20 } });
     await publisher.applyLimits();
     const isSmaller = async () => (await configOf('SLUICE_HISTORY')).max_bytes === 2 ** 20;
-    await eventually('the history is smaller', { withinMs: 30_000 }, isSmaller);
+    await eventually('the history is smaller', isSmaller);
   });
 
   it('has check and status name a limit that drops facts, and check a wrong clock', async () => {

@@ -38,7 +38,7 @@ describe('the event log on a small server', function () {
       for (let last = 0; last < 400; last++) await append(`n${last}`, last);
     };
     const filling = fill().catch(() => undefined);
-    await eventually('it is reported', { withinMs: 60_000 }, () => !log.connected());
+    await eventually('it is reported', () => !log.connected());
     assert.match(natsCheck(log, undefined).state, /^NATS stores nothing: insufficient resources/);
     assert.ok((await log.storedBytes()) > 0.8 * 64 * 2 ** 20);
     await log.close();

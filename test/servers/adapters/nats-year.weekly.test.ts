@@ -46,7 +46,7 @@ describe('an old event log', function () {
     await log.append('assigner', [nodeDecided('a'), nodeDecided('back')], 0, forever);
     await log.append('publisher', [published('a'), published('back')], 0, forever);
     const isWhole = async () => (await stateOf(server.url, 'SLUICE_HISTORY')).messages === 9;
-    await eventually('the history has all', { withinMs: 30_000 }, isWhole);
+    await eventually('the history has all', isWhole);
     assert.equal(await removeExpired(log, Date.now() + KEPT_MS - 3_600_000, forever), 0);
     assert.equal(await aMonthLater(), 3);
     assert.deepEqual(await subjects(), [
@@ -68,7 +68,7 @@ describe('an old event log', function () {
     const old = [observed('a'), observed('a'), ...['1', '2', '3'].map(labeled)];
     await log.append('watcher', old, 0, forever);
     const thenMs = Date.now() + 1;
-    await eventually('time has passed', { withinMs: 5_000 }, async () => Date.now() > thenMs);
+    await eventually('time has passed', async () => Date.now() > thenMs);
     await log.append('watcher', ['4', '5'].map(labeled), 5, forever);
     await removeExpired(log, thenMs + KEPT_MS, forever);
     const left = await allOf(readToEnd(log, { streams: ['watcher'], from: 'all' }, forever));

@@ -126,7 +126,7 @@ export class Site {
   plan(...objects: Manifest[]) {
     const file = join(this.system.plane.folder, 'planned.json');
     writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }));
-    return eventually('no session is down', { withinMs: 60_000, everyMs: 200 }, async () => {
+    return eventually('no session is down', { everyMs: 200 }, async () => {
       const answer = await this.sluice('plan', '--fail-on', 'warning', '-f', file);
       return !/^Warning: the BGP session .* is down/m.test(answer.text) && answer;
     });
@@ -135,7 +135,7 @@ export class Site {
   /** Waits until the answer of a command matches. Returns the groups of the match. */
   async untilSaid(words: string, pattern: RegExp) {
     let text = '';
-    const waiting = { withinMs: 60_000, everyMs: 200, detail: () => `\n${text}` };
+    const waiting = { everyMs: 200, detail: () => `\n${text}` };
     const match = await eventually(`sluice ${words} says ${pattern}`, waiting, async () => {
       ({ text } = await this.sluice(...words.split(' ')));
       return pattern.exec(text) ?? undefined;
@@ -163,18 +163,18 @@ export class Site {
     if (object.kind !== 'FRRConfiguration' || metadata.generation === body.metadata?.generation)
       return;
     const isLogged = async () => (await logged()) !== before;
-    await eventually('the watcher logs the change', { withinMs: 60_000 }, isLogged);
+    await eventually('the watcher logs the change', isLogged);
   }
 
   /** Waits until the neighbors have this many sessions with the nodes. */
   untilSessions(number: number) {
     const have = () => this.system.frr.established().length === number;
-    return eventually(`${number} sessions work`, { withinMs: 60_000 }, have);
+    return eventually(`${number} sessions work`, have);
   }
 
   untilSession(what: string, isSo: (session: Session) => boolean) {
     const hasOne = () => this.system.frr.established().some(isSo);
-    return eventually(`a session ${what}`, { withinMs: 60_000 }, hasOne);
+    return eventually(`a session ${what}`, hasOne);
   }
 
   /** Removes what a row has created or changed. */

@@ -18,7 +18,7 @@ describe('with a NATS server that waits for its peers,', function () {
     await Promise.all(servers.map((server) => server.stop()));
     await plane.nats.start();
     // For its first ten seconds such a server is silent instead.
-    await eventually('JetStream says that it is unavailable', { withinMs: 60_000 }, async () => {
+    await eventually('JetStream says that it is unavailable', async () => {
       const server = { url: plane.natsUrl, child: plane.nats };
       return (await askAny([server], 'STREAM.INFO.SLUICE_WATCHER', {}))?.error?.code === 503;
     });

@@ -143,7 +143,7 @@ describeInBrowser('the page of sluice ui', function () {
     await other.locator('.node').first().waitFor();
     await other.route('**/api/live*', () => {});
     // The route holds only new connections, and a heartbeat during a jump keeps the old one open.
-    await eventually('the page notices', { withinMs: 60_000, everyMs: 500 }, async () => {
+    await eventually('the page notices', { everyMs: 500 }, async () => {
       await other.clock.fastForward(10_000);
       return other.getByText('The server does not answer').isVisible();
     });
@@ -204,11 +204,7 @@ describeInBrowser('the page of sluice ui', function () {
     await page.keyboard.type(IP);
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { name: IP }).waitFor();
-    await eventually(
-      'the address has the focus',
-      { withinMs: 30_000 },
-      async () => (await focused.textContent()) === IP,
-    );
+    await eventually('the address has the focus', async () => (await focused.textContent()) === IP);
     await page.getByText(/is on worker-/).waitFor();
     await page.keyboard.press('Escape');
     await page.getByRole('heading', { name: 'What happened' }).waitFor();

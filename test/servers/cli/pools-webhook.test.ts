@@ -15,7 +15,7 @@ import { egressIPObject } from '../../../dev/cluster/objects.ts';
 import { run } from '../../../dev/controlplane/helm.ts';
 import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftovers.ts';
 import { freePort } from '../../../dev/controlplane/port.ts';
-import { eventually, MAX_WAIT_MS } from '../../../dev/controlplane/wait.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 import {
   loopbackCertificate,
   type ServerCertificate,
@@ -117,7 +117,7 @@ describe('the server of the webhook of pools', () => {
     await assertServes();
     for (const { status } of await Promise.all(stalled)) assert.equal(status, 408);
     await silent;
-    await eventually('their bytes are free', { withinMs: MAX_WAIT_MS }, async () => {
+    await eventually('their bytes are free', async () => {
       return (await post(target, large)).status === 200;
     });
   });
@@ -125,10 +125,10 @@ describe('the server of the webhook of pools', () => {
   it('closes the oldest connection for a new one', async () => {
     const open = (): number => Object.values(target.agent.freeSockets).flat().length;
     await assertServes();
-    await eventually('the connection is idle', { withinMs: MAX_WAIT_MS }, () => open() === 1);
+    await eventually('the connection is idle', () => open() === 1);
     const others = Array.from({ length: MAX_CONNECTIONS }, () => connect(target.port, '127.0.0.1'));
     // Idleness alone would close it after two minutes.
-    await eventually('the connection is closed', { withinMs: 60_000 }, () => open() === 0);
+    await eventually('the connection is closed', () => open() === 0);
     await assertServes();
     for (const socket of others) socket.destroy();
   });

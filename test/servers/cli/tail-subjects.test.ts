@@ -126,7 +126,7 @@ describe('sluice tail with a subject', function () {
     }
     await plain.drain();
     assert.equal(sentTo('>').size, names.length * Object.values(eventsOn('')).flat().length);
-    await eventually('the history has all events', { withinMs: 30_000 }, async () => {
+    await eventually('the history has all events', async () => {
       return (await log.history.state()).last === sentTo('>').size;
     });
   });
@@ -183,7 +183,7 @@ describe('sluice tail with a subject', function () {
     const { last } = await log.history.state();
     const end = await log.endOf('watcher');
     await log.append('watcher', [gone('web'), gone('a.b', 'is new')], end, forever);
-    await eventually('the history has both events', { withinMs: 30_000 }, async () => {
+    await eventually('the history has both events', async () => {
       return (await log.history.state()).last === last + 2;
     });
     const { out, err } = await run();
@@ -198,10 +198,10 @@ describe('sluice tail with a subject', function () {
     let out = '';
     child.stdout?.on('data', (chunk) => (out += chunk));
     try {
-      await eventually('tail has begun', { withinMs: 30_000 }, async () => existsSync(cursor));
+      await eventually('tail has begun', async () => existsSync(cursor));
       const events = [gone('shop'), gone('shop:web', 'is new')];
       await log.append('watcher', events, await log.endOf('watcher'), forever);
-      await eventually('tail prints', { withinMs: 30_000 }, async () => out.includes('is new'));
+      await eventually('tail prints', async () => out.includes('is new'));
     } finally {
       child.kill('SIGINT');
     }

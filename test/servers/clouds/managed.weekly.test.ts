@@ -46,7 +46,7 @@ describe('a release with a CredentialsRequest', function () {
     const { api } = installed.plane;
     const group = 'managed.openshift.io/v1alpha1';
     await api.apply(crdOf(group, 'MustGather', { type: 'object' }));
-    await eventually(`${group} is served`, { withinMs: 60_000, everyMs: 100 }, async () =>
+    await eventually(`${group} is served`, { everyMs: 100 }, async () =>
       JSON.stringify(await api.get('/apis')).includes(group),
     );
     assert.deepEqual(await requests(), [`${CREDENTIALS} sluice-cloud`]);

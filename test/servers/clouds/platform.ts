@@ -49,7 +49,7 @@ export async function serveKinds(api: Api): Promise<void> {
   for (const path of [MACHINES, REQUESTS])
     await eventually(
       `${path} is served`,
-      { withinMs: 60_000, everyMs: 100 },
+      { everyMs: 100 },
       async () => (await api.call('GET', path)).status === 200,
     );
 }

@@ -73,7 +73,7 @@ async function untilAllowed(
 ): Promise<void> {
   const path = `${egressIPs}/${name}?dryRun=All`;
   const what = `changes of ${name} are ${isAllowed ? 'allowed' : 'denied'}`;
-  await eventually(what, { withinMs: 60_000, everyMs: 50 }, async () => {
+  await eventually(what, { everyMs: 50 }, async () => {
     const { status } = await api.call('PATCH', path, patch, 'application/merge-patch+json');
     return status < 400 === isAllowed;
   });

@@ -15,7 +15,7 @@ import {
   type Services,
   startServices,
 } from '../../../dev/controlplane/services.ts';
-import { eventually, MAX_WAIT_MS } from '../../../dev/controlplane/wait.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 import { finish, start } from '../../cli/process.ts';
 import { steps } from '../../hooks.ts';
 import { untilRole } from './roles.ts';
@@ -88,7 +88,7 @@ describe('Sluice with two API servers', function () {
     await system.egressIP('web', ['10.0.2.1'], { pool: 'a' });
     const balanced = { ...plane, server: balancer.url };
     system.services = await startServices({ plane: balanced, names: [...API_CLIENTS, 'assigner'] });
-    await system.services.ready(MAX_WAIT_MS);
+    await system.services.ready();
     // The standbys get the server that stays, so they would accept a lease.
     balancer.target = plane.server;
     const folder = join(plane.folder, 'standbys');
@@ -145,7 +145,7 @@ describe('Sluice with two API servers', function () {
   it('sees an outage when the other server has lost etcd', async () => {
     await plane.etcd.kill();
     for (const replica of replicas()) {
-      const waiting = { withinMs: MAX_WAIT_MS, everyMs: 200 };
+      const waiting = { everyMs: 200 };
       await eventually(`a ${replica.name} reports silence`, waiting, async () => {
         return (await silentSeconds(replica)) > OUTAGE_SECONDS;
       });

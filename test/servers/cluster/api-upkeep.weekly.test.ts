@@ -29,14 +29,14 @@ describe('Sluice on a control plane', function () {
       system = new System(plane);
       const names = ['watcher', 'assigner', 'publisher'] as const;
       system.services = await startServices({ plane, names });
-      await system.services.ready(60_000);
+      await system.services.ready();
     },
     () => system.stop(),
   );
 
   /** Asks the server: a watch of the test would not survive the restore. */
   const until = (name: string, wanted: string): Promise<true> =>
-    eventually(`${name} has ${wanted}`, { withinMs: 60_000, everyMs: 200 }, async () => {
+    eventually(`${name} has ${wanted}`, { everyMs: 200 }, async () => {
       return assignmentsOf(await plane.api.get(`${egressIPs}/${name}`)) === wanted;
     });
 
@@ -97,7 +97,7 @@ describe('Sluice on a control plane', function () {
       await system.egressIP(name, [`10.0.10.${index}`], { pool: 'b' });
     // The server rejects only writes that overlap.
     let round = 0;
-    await eventually('a write is throttled', { withinMs: 60_000, everyMs: 500 }, async () => {
+    await eventually('a write is throttled', { everyMs: 500 }, async () => {
       await system.label('b1', { pool: round++ % 2 === 0 ? null : 'b' });
       return /cannot write egressip\/b-\d \(throttled\)/.test(log());
     });

@@ -7,8 +7,6 @@ import { openSystem, type System } from '../../../dev/cluster/system.ts';
 import { fixture } from '../../fixture.ts';
 import { afterEachTest } from '../../hooks.ts';
 
-const soon = { withinMs: 40_000 };
-
 describe('Sluice', function () {
   this.timeout(120_000);
   let system: System;
@@ -51,16 +49,16 @@ describe('Sluice', function () {
   it('reports a missing API server on /readyz and in its log, and keeps running', async () => {
     const pids = system.services.all.map(({ pid }) => pid);
     await system.plane.apiserver.kill();
-    await eventually('/readyz of the watcher reports it', soon, async () =>
+    await eventually('/readyz of the watcher reports it', async () =>
       /^- .*(kubernetes|API server)/im.test(await system.readyz('watcher')),
     );
-    await eventually('the log of the watcher reports it', soon, () =>
+    await eventually('the log of the watcher reports it', () =>
       /"level":"warn".*\/api\/v1\/nodes/.test(
         readFileSync(system.services.service('watcher').logFile, 'utf8'),
       ),
     );
     await system.plane.apiserver.start();
-    await system.services.ready(40_000);
+    await system.services.ready();
     assert.deepEqual(
       system.services.all.map(({ pid }) => pid),
       pids,
@@ -85,11 +83,11 @@ describe('Sluice', function () {
     await system.services.kill();
     await system.plane.apiserver.kill();
     await system.services.start();
-    await eventually('the watcher waits for it', soon, async () => {
+    await eventually('the watcher waits for it', async () => {
       return /the list of nodes|kubernetes/i.test(await system.readyz('watcher'));
     });
     await system.plane.apiserver.start();
-    await system.services.ready(40_000);
+    await system.services.ready();
     await system.assertIdle(before);
     await moves('f', async () => {});
   });

@@ -31,14 +31,14 @@ describe('an egressNodeSelector that vanishes with the CRD', function () {
 
   async function hideField(isHidden: boolean): Promise<void> {
     await system.api.apply(isHidden ? platformCrd() : sluiceCrd());
-    await eventually('the CRD is served', { withinMs: 30_000 }, async () => {
+    await eventually('the CRD is served', async () => {
       const { status, body } = await system.api.call('GET', web);
       return status === 200 && (body.spec.egressNodeSelector === undefined) === isHidden;
     });
   }
 
   const untilGauge = (name: string, value: number): Promise<unknown> =>
-    eventually(`${name} is ${value}`, { withinMs: 60_000, everyMs: 100 }, async () => {
+    eventually(`${name} is ${value}`, { everyMs: 100 }, async () => {
       const metrics = await bodyOf(`${system.services.service('watcher').healthUrl}/metrics`);
       return new RegExp(`^sluice_egressip_${name}(\\{.*\\})? ${value}$`, 'm').test(metrics);
     });

@@ -1,6 +1,6 @@
 /** These steps are the same with the policy and the webhook. They need the EgressIP `old`. */
 import { egressIPs } from '../../../dev/cluster/objects.ts';
-import { eventually, MAX_WAIT_MS } from '../../../dev/controlplane/wait.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 import { uninstall } from '../../chart/runbook.ts';
 import { assignable, type Site } from './beside-site.ts';
 import { assertCalmStart, assertPlatformWhole } from './beside-steps.ts';
@@ -8,7 +8,7 @@ import { assertCalmStart, assertPlatformWhole } from './beside-steps.ts';
 /** The API server needs a moment to apply a new policy or webhook, or to drop one. */
 export async function untilBuiltInWrites(site: Site, isEffective: boolean): Promise<void> {
   const emptying = { status: { items: [] } };
-  await eventually('admission is in effect, or gone', { withinMs: MAX_WAIT_MS }, async () => {
+  await eventually('admission is in effect, or gone', async () => {
     const { status } = await site.plane.builtIn.patch(`${egressIPs}/old?dryRun=All`, emptying);
     return (status.items.length === 0) === isEffective;
   });

@@ -210,7 +210,7 @@ export class Site extends Cluster {
       [...this.egressIPs.objects.values()].every(
         (one) => one.spec.egressIPs.length === placedIn(one).length,
       );
-    return this.until(`all addresses are placed, off [${avoided.join()}]`, isPlaced, 60_000);
+    return this.until(`all addresses are placed, off [${avoided.join()}]`, isPlaced);
   }
 
   /** Every move so far, in order. Fails if an address was ever in the statuses twice. */
@@ -249,7 +249,7 @@ export class Site extends Cluster {
   /** Until neither controller has written for `ms`. */
   async untilAtRest(ms = 1_500): Promise<void> {
     const detail = (): string => JSON.stringify(this.writes.slice(-5));
-    await eventually('both controllers are at rest', { withinMs: 60_000, detail }, async () => {
+    await eventually('both controllers are at rest', { detail }, async () => {
       const { length } = this.writes;
       await sleep(ms);
       return this.writes.length === length;

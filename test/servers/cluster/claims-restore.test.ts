@@ -58,7 +58,7 @@ describe('a restore by the guide', function () {
   });
 
   it('keeps all addresses and holds in a new cluster, beside a waiting claim', async () => {
-    await eventually('the record has the last claim', { withinMs: 60_000 }, async () => {
+    await eventually('the record has the last claim', async () => {
       const record = (await dmz()).metadata.annotations?.['sluice.dev/record'] ?? '';
       return [...parseRecord('dmz', record, true)].some(({ address }) => address === '10.0.1.13');
     });

@@ -71,9 +71,10 @@ async function openTakenOver(): Promise<Installation> {
   return {
     cluster: system,
     async assertRest() {
-      const before = await system.untilIdle();
+      // The publisher pauses for two seconds in the deletion of a claim's EgressIP.
+      const before = await system.untilIdle(2_500);
       await system.services.restart();
-      await system.services.ready(30_000);
+      await system.services.ready();
       await system.assertIdle(before);
     },
     async switchOff() {
@@ -82,7 +83,7 @@ async function openTakenOver(): Promise<Installation> {
         plane: system.plane,
         env: { ...env, SLUICE_CLAIMS: 'off' },
       });
-      await system.services.ready(30_000);
+      await system.services.ready();
       await system.untilIdle();
     },
   };
@@ -150,7 +151,7 @@ for (const [way, open] of [
         ];
         let lines: readonly string[] = [];
         const detail = (): string => lines.filter((one) => /range|claim/.test(one)).join('\n');
-        await eventually('it is counted', { withinMs: 30_000, detail }, async () => {
+        await eventually('it is counted', { detail }, async () => {
           lines = (await bodyOf(`${healthUrl}/metrics`)).split('\n');
           return wanted.every((line) => lines.includes(line));
         });
@@ -174,7 +175,7 @@ for (const [way, open] of [
       assert.partialDeepStrictEqual(status.holds, [{ address: '10.0.1.10', claim: 'shop/web' }]);
       await tenant.call('POST', claimsIn('shop'), claim);
       assert.deepEqual(await untilClaim(tenant, claim), ['10.0.1.10']);
-      await eventually('the hold has ended', { withinMs: 30_000 }, async () => {
+      await eventually('the hold has ended', async () => {
         return (await cluster.api.get(`${ranges}/dmz`)).status.holds === undefined;
       });
     });

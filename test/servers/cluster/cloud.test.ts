@@ -51,7 +51,7 @@ class CloudSystem {
 
   async untilState(name: string, wanted: string | RegExp): Promise<void> {
     const detail = (): string => `: it is ${this.stateOf(name)}`;
-    await eventually(`${name} is ${wanted}`, { withinMs: 20_000, detail }, () => {
+    await eventually(`${name} is ${wanted}`, { detail }, () => {
       const found = this.stateOf(name);
       return typeof wanted === 'string' ? found === wanted : wanted.test(found);
     });
@@ -62,7 +62,7 @@ class CloudSystem {
     for (const map of [cloud.limits, cloud.assignFailures, cloud.releaseFailures]) map.clear();
     await this.system.clear();
     const gone = (): boolean => this.configs.objects.size === 0 && cloud.addresses.size === 0;
-    await eventually('the cloud is empty', { withinMs: 20_000 }, gone);
+    await eventually('the cloud is empty', gone);
   }
 
   /** The cloud had confirmed each address while a status listed it. Call it after `clear`. */
@@ -128,7 +128,9 @@ describe('an egress IP on AWS', function () {
     await cloud.node('one', 'b');
     await system.egressIP('web', ['10.0.1.2'], { pool: 'b' });
     await system.untilAssigned('web', '10.0.1.2 on one');
+    const before = await system.untilIdle();
     await cloud.node('two', 'b');
+    await system.untilWritten('watcher', before);
     await system.untilIdle();
     const { length } = system.egressIPs.history;
     await system.setReady('one', false);
@@ -165,11 +167,7 @@ describe('an egress IP on AWS', function () {
       system.api.delete(`${cloudPrivateIPConfigs}/10.0.5.1`),
     ]);
     await system.untilAssigned('web', '10.0.5.1 on one');
-    await eventually(
-      'it is a new one',
-      { withinMs: 20_000 },
-      () => ![undefined, uid].includes(uidNow()),
-    );
+    await eventually('it is a new one', () => ![undefined, uid].includes(uidNow()));
   });
 
   it('arrives although all services are killed during its move', async () => {

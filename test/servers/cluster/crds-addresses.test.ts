@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { parseYaml } from '../../../adapters/yaml.ts';
 import { type ControlPlane, startControlPlane } from '../../../dev/controlplane/controlplane.ts';
 import { chart } from '../../../dev/controlplane/helm.ts';
-import { eventually, MAX_WAIT_MS } from '../../../dev/controlplane/wait.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 
 const BATCH: number = 100;
 
@@ -88,7 +88,7 @@ describe('the rule of the CRDs', () => {
     const path = `/apis/test.example/v1/${plural}`;
     const isServed = async (): Promise<boolean> =>
       (await plane.api.call('GET', path)).status === 200;
-    await eventually('the kind is served', { withinMs: MAX_WAIT_MS }, isServed);
+    await eventually('the kind is served', isServed);
     for (let at = 0; at < texts.length; at += BATCH) {
       const object = {
         apiVersion: 'test.example/v1',

@@ -74,9 +74,7 @@ describe('ranges and claims on an API server', function () {
     );
     const invalid = Object.assign({}, ...selectorsOf('Example.com/app', 'a b'));
     const until = (answer: RegExp, write: () => Promise<string>) =>
-      eventually('the schema applies', { withinMs: 20_000 }, async () =>
-        answer.test(await write()),
-      );
+      eventually('the schema applies', async () => answer.test(await write()));
     await send('PATCH', crd, { spec: { versions: lax } });
     await until(/^accepted/, () => send('POST', claims, claimWith(invalid, 'old')));
     await send('PATCH', crd, { spec: { versions } });
@@ -132,7 +130,6 @@ describe('ranges and claims on an API server', function () {
     const pools = '/apis/metallb.io/v1beta1/namespaces/default/ipaddresspools';
     await eventually(
       'the pool exists',
-      { withinMs: 20_000 },
       async () => (await send('POST', pools, pool)) === 'accepted',
     );
     assert.deepEqual((await found()).split('; '), [

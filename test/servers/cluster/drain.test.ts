@@ -60,7 +60,7 @@ describe('the documented drain', function () {
   for (const shape of ['plain', 'status'] as const)
     it(`waits until the node has no address (CRD: ${shape})`, async () => {
       await applyCrds(plane.api, shape);
-      await eventually('the status can be written', { withinMs: 20_000 }, async () => {
+      await eventually('the status can be written', async () => {
         // The new subresource is not found for a moment.
         await setNodes(shape, 'worker-2', 'worker-3').catch((error: unknown) =>
           assert.match(String(error), /: 404 /),
@@ -74,7 +74,7 @@ describe('the documented drain', function () {
       await plane.api.patch(`${nodes}/worker-3`, { spec: { unschedulable: null } });
       const drain = run(plane.kubeconfig);
       const ended = once(drain, 'exit');
-      await eventually('the node is annotated', { withinMs: 30_000 }, async () => {
+      await eventually('the node is annotated', async () => {
         const { annotations } = (await plane.api.get(`${nodes}/worker-3`)).metadata;
         return 'sluice.dev/drain' in annotations;
       });

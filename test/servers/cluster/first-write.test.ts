@@ -64,7 +64,7 @@ describe('the publisher beside a running ovnkube-cluster-manager', function () {
     publisher = await startServices({ plane: system.plane, names, env: all });
     const url = `${publisher.service('publisher').healthUrl}/readyz`;
     let page = '';
-    await eventually('the publisher has read the log', { withinMs: 30_000 }, async () => {
+    await eventually('the publisher has read the log', async () => {
       page = await bodyOf(url);
       return /caught up: yes/.test(page);
     });
@@ -101,7 +101,7 @@ describe('the publisher beside a running ovnkube-cluster-manager', function () {
   });
 
   const untilShown = (path: string, text: RegExp): Promise<unknown> =>
-    eventually(`${path} shows ${text}`, { withinMs: 60_000, everyMs: 100 }, async () =>
+    eventually(`${path} shows ${text}`, { everyMs: 100 }, async () =>
       text.test(await bodyOf(`${publisher?.service('publisher').healthUrl}${path}`)),
     );
   const setReplicas = (replicas: number): Promise<unknown> =>
@@ -132,7 +132,7 @@ describe('the publisher beside a running ovnkube-cluster-manager', function () {
     await system.services.stop();
     const env = { SLUICE_TAKE_OVER: 'pools' };
     system.services = await startServices({ plane: system.plane, names: others, env });
-    await system.services.ready(30_000);
+    await system.services.ready();
     const policy = readFileSync(join(chart, 'policies/keeps-status.yaml'), 'utf8');
     const apiVersion = await mutatingPolicyVersion(system.api);
     const objects = objectsIn(policy).map((object) => ({ ...object, apiVersion }));

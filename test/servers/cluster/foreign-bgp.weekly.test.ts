@@ -69,7 +69,6 @@ describe('hand-written BGP with passwords', function () {
     await system.until(
       'each node has a copy',
       () => system.watched.get('frrconfigurations')?.objects.size === 4,
-      30_000,
     );
     await system.untilIdle();
   });

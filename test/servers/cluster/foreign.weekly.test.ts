@@ -65,7 +65,7 @@ describe('the publisher', function () {
   for (const shape of ['status', 'plain'] as const)
     it(`keeps conditions that others write into the status (CRD: ${shape})`, async () => {
       await applyCrds(system.api, shape);
-      await eventually('the new CRD is in effect', { withinMs: 30_000 }, async () => {
+      await eventually('the new CRD is in effect', async () => {
         const { status } = await system.api.call('GET', `${egressIPs}/web/status`);
         return status === (shape === 'status' ? 200 : 404);
       });
@@ -130,11 +130,7 @@ describe('the publisher', function () {
     const moves = (): number => system.eventsOn('web', 'Moved').filter(isTo(to)).length;
     const before = moves();
     await allowWrites(system);
-    await system.until(
-      'the move is made',
-      () => system.assignments('web') === `10.0.8.1 on ${to}`,
-      45_000,
-    );
+    await system.until('the move is made', () => system.assignments('web') === `10.0.8.1 on ${to}`);
     await system.until('the move has an event', () => moves() === before + 1);
     await system.label(from, { pool: 'a' });
   });
@@ -149,7 +145,7 @@ describe('the publisher', function () {
     await applyPolicy(system, publisher);
     const isMarked = (): boolean =>
       markKey in (system.egressIPs.objects.get('late')?.metadata.annotations ?? {});
-    await system.until('the denied mark is written', isMarked, 45_000);
+    await system.until('the denied mark is written', isMarked);
     await system.egressIP('last', ['10.0.8.3'], { pool: 'a' });
     await system.untilAssigned('last', /^10\.0\.8\.3 on a[12]$/);
     assert.match(

@@ -75,7 +75,6 @@ for (const natsServers of [1, 3] as const)
 
     it('is reported, with where NATS names it, even in a quiet cluster', async () => {
       const waiting = {
-        withinMs: 60_000,
         detail: () => `${system.snapshot()}\n${natsLog().slice(-1_500)}`,
       };
       for (const { name, healthUrl } of system.services.all) {
@@ -104,7 +103,7 @@ for (const natsServers of [1, 3] as const)
       for (const disk of disks) disk.enlarge();
       await all('stop');
       await all('start');
-      await system.services.ready(60_000);
+      await system.services.ready();
       await system.untilAssigned('late', /on b1/);
       assert.equal(system.nodeOf('early', '10.0.2.1'), 'a1');
       assert.equal((await sluice('history egressip/early -o json')).out, history);

@@ -24,14 +24,12 @@ describe('a store that takes nothing', function () {
     const watcher = system.services.service('watcher');
     const words = /NATS stores nothing: message size exceeds/;
     await limitBytes(1);
-    await eventually('it is reported', { withinMs: 60_000 }, () => words.test(watcher.logTail()));
+    await eventually('it is reported', () => words.test(watcher.logTail()));
     assert.match(await system.readyz('watcher'), words);
     assert.match(await bodyOf(`${watcher.healthUrl}/metrics`), /^sluice_log_connected 0$/m);
     await system.pool('a', 'a1');
     await system.egressIP('web', ['10.0.2.1'], { pool: 'a' });
-    await eventually('it starts again', { withinMs: 60_000 }, () =>
-      watcher.logTail(100).includes('starting again'),
-    );
+    await eventually('it starts again', () => watcher.logTail(100).includes('starting again'));
     await sleep(3_000);
     assert.equal(watcher.logTail(100).match(/starting again/g)?.length, 1);
     await limitBytes(-1);

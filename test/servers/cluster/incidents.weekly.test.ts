@@ -152,7 +152,7 @@ async function untilNamed(plane: System['plane'], command: string, cause: RegExp
   const env = { NATS_URL: plane.natsUrl, KUBECONFIG: plane.kubeconfig };
   let printed = '';
   const detail = (): string => `\n${printed}`;
-  await eventually(`${command} names it`, { withinMs: 45_000, detail }, async () => {
+  await eventually(`${command} names it`, { detail }, async () => {
     const { out, err } = await finish(start(command.split(' '), env));
     printed = out + err;
     return cause.test(printed);

@@ -104,7 +104,7 @@ describe('like kubectl', function () {
         if (to === '') expected.delete(`${egressIP} ${address}`);
         else expected.set(`${egressIP} ${address}`, to);
       const isThere = async (): Promise<boolean> => isDeepStrictEqual(await placements(), expected);
-      await eventually('the plan comes true', { withinMs: 30_000, detail: () => story }, isThere);
+      await eventually('the plan comes true', { detail: () => story }, isThere);
       // The next plan reads the log, which follows the cluster.
       await system.untilIdle();
       const after = await placements();

@@ -10,8 +10,6 @@ import { openSystem, type System } from '../../../dev/cluster/system.ts';
 import { fixture } from '../../fixture.ts';
 import { afterEachTest } from '../../hooks.ts';
 
-const soon = { withinMs: 30_000 };
-
 describe('Sluice', function () {
   this.timeout(120_000);
   let system: System;
@@ -43,11 +41,11 @@ describe('Sluice', function () {
     const { nats } = system.plane;
     await nats.kill();
     for (const name of serviceNames)
-      await eventually(`/readyz of the ${name} reports it`, soon, async () =>
+      await eventually(`/readyz of the ${name} reports it`, async () =>
         (await system.readyz(name)).includes('- nats: not connected'),
       );
     for (const service of system.services.all)
-      await eventually(`${service.name} logs it`, soon, () =>
+      await eventually(`${service.name} logs it`, () =>
         /"level":"warn".*NATS/.test(readFileSync(service.logFile, 'utf8')),
       );
     await system.pool('b', 'b1');
@@ -55,7 +53,7 @@ describe('Sluice', function () {
     await system.api.delete(`${egressIPs}/a-5`);
     await nats.start();
     await system.untilAssigned('meanwhile', '10.0.7.20 on b1');
-    await system.services.ready(30_000);
+    await system.services.ready();
     assert.deepEqual(pids(), before);
   });
 
@@ -106,11 +104,11 @@ describe('Sluice', function () {
       const before = system.egressIPs.history.length;
       const events = system.events.history.length;
       await lose();
-      await eventually('the log has been rebuilt', soon, async () => {
+      await eventually('the log has been rebuilt', async () => {
         const now = await system.writeCounts().catch(() => undefined);
         return (now?.['assigner'] ?? 0) > 0;
       });
-      await system.services.ready(30_000);
+      await system.services.ready();
       await system.untilIdle(1_000);
       assert.equal(system.egressIPs.history.length, before);
       const reasons = system.events.history.slice(events).map(({ object }) => object.reason);

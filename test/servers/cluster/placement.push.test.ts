@@ -125,6 +125,7 @@ describe('an EgressIP', () => {
     for (const name of ['m1', 'm2']) await system.node(name, { labels: { pool: 'm', [name]: '' } });
     await system.egressIP('other', ['10.0.1.21'], { m1: '' });
     await system.untilAssigned('other', '10.0.1.21 on m1');
+    await system.untilEvent('other', 'Assigned');
     await system.untilIdle();
     const version = system.egressIPs.objects.get('other')?.metadata.resourceVersion;
     await system.egressIP('busy', ['10.0.1.22'], { m1: '' });

@@ -20,7 +20,7 @@ import { installFlux } from './flux.ts';
 import { namespaceObject, tenantEgressIP } from './tenants.ts';
 
 const { signal } = new AbortController();
-const waiting = { withinMs: 60_000, everyMs: 100 };
+const waiting = { everyMs: 100 };
 
 let system: BgpSystem;
 let log: NatsLog;

@@ -37,7 +37,9 @@ describe('an EgressIP', function () {
     await system.until('it has its Event', () =>
       system.eventsOn('web', 'Assigned').some(({ regarding }) => regarding.uid === uid),
     );
+    const before = await system.writeCounts();
     await system.pool('p', 'two');
+    await system.untilWritten('watcher', before);
     await system.untilIdle();
   }
 
@@ -101,7 +103,7 @@ describe('an EgressIP', function () {
     await system.api.patch(`${egressIPs}/web`, { metadata: { labels: { team: 'a' } } });
     const before = await system.untilIdle();
     await system.services.service('assigner').restart();
-    await system.services.ready(30_000);
+    await system.services.ready();
     await system.assertIdle(before);
     assert.equal(system.eventsOn('web', 'InvalidAnnotation').length, 1);
   });

@@ -29,6 +29,7 @@ describe('a power cut that also stops Sluice', () => {
     const backMs = Date.now();
     await system.services.restart();
     await system.untilAssigned('web', '10.0.40.1 on two');
+    await system.untilEvent('web', 'Moved');
     await system.untilIdle();
 
     const env = { NATS_URL: system.plane.natsUrl };

@@ -131,7 +131,9 @@ describe('the watcher', function () {
 
   it('stops probing when the last EgressIP is deleted', async () => {
     await placeSix();
+    const placed = await system.writeCounts();
     await system.api.delete(egressIPs);
+    await system.untilWritten('watcher', placed);
     await system.untilIdle();
     await Promise.all([...agents.values()].map((agent) => agent.empty()));
     const before = probes();

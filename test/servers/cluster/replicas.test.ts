@@ -51,7 +51,7 @@ describe('a standby replica', function () {
     const other = await startServices({ ...where, names: ['watcher'] });
     try {
       const second = other.service('watcher');
-      await eventually('it has read the log and waits', { withinMs: 30_000 }, async () =>
+      await eventually('it has read the log and waits', async () =>
         /standby, waiting for (?!its streams)/.test(await bodyOf(`${second.healthUrl}/readyz`)),
       );
       assert.equal(await second.isReady(), false);

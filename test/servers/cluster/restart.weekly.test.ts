@@ -33,7 +33,7 @@ describe('a killed service', function () {
   const restart = async (names: readonly ServiceName[]): Promise<void> => {
     await Promise.all(names.map((name) => service(name).kill()));
     await Promise.all(names.map((name) => service(name).start()));
-    await system.services.ready(30_000);
+    await system.services.ready();
   };
 
   for (const names of [...serviceNames.map((name) => [name]), serviceNames]) {
@@ -59,7 +59,7 @@ describe('a killed service', function () {
 
   it('is reported by sluice status and sluice why, also when it is only frozen', async () => {
     const env = { NATS_URL: system.plane.natsUrl };
-    await system.services.ready(30_000);
+    await system.services.ready();
     const before = await finish(start(['status'], env));
     assert.match(before.out, /all 5 components running/);
     service('watcher').freeze();

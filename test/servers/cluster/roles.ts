@@ -6,7 +6,7 @@ export async function untilRole(
   service: ServiceProcess,
   role: 'leader' | 'standby',
 ): Promise<void> {
-  const waiting = { withinMs: 30_000, everyMs: 10, detail: () => `\n${service.logTail()}` };
+  const waiting = { everyMs: 10, detail: () => `\n${service.logTail()}` };
   await eventually(`the ${service.name} is ${role}`, waiting, async () => {
     return (await service.role()) === role;
   });

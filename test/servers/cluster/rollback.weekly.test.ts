@@ -51,7 +51,7 @@ describe('an event log', function () {
     cpSync(store(), copy(), { recursive: true });
     await system.plane.nats.start();
     await system.services.start();
-    await system.services.ready(30_000);
+    await system.services.ready();
   };
   const putBack = async (): Promise<void> => {
     await system.plane.nats.kill();
@@ -82,7 +82,6 @@ describe('an event log', function () {
       await move(round);
       await eventually(
         'the checkpoint is newer than the copy',
-        { withinMs: 30_000 },
         async () => (await checkpoint()) !== copied,
       );
       const before = await checkpoint();
@@ -93,13 +92,13 @@ describe('an event log', function () {
       const writes = system.egressIPs.history.length;
       await system.services.start();
       found += 1;
-      const waiting = { withinMs: 60_000, detail: () => system.snapshot() };
+      const waiting = { detail: () => system.snapshot() };
       await eventually(
         'the rollback is detected',
         waiting,
         async () => (await rollbacks()) === found,
       );
-      await system.services.ready(60_000);
+      await system.services.ready();
       await system.untilIdle(1_000);
       assert.deepEqual(
         system.egressIPs.history.slice(writes).map(({ object }) => object.metadata.name),
@@ -112,14 +111,14 @@ describe('an event log', function () {
   it('is not reported as rolled back when it is unchanged or lost completely', async () => {
     await stop('kill');
     await system.services.start();
-    await system.services.ready(30_000);
+    await system.services.ready();
     assert.equal(await rollbacks(), found);
     await stop('stop');
     await system.plane.nats.kill();
     rmSync(store(), { recursive: true });
     await system.plane.nats.start();
     await system.services.start();
-    await system.services.ready(30_000);
+    await system.services.ready();
     assert.equal(await rollbacks(), found);
   });
 

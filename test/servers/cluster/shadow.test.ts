@@ -25,9 +25,11 @@ describe('the publisher in shadow mode', function () {
     const first = await system.untilIdle();
     await system.setReady('a1', false);
     await system.setReady('a2', false);
-    await system.untilIdle();
+    await system.untilWritten('assigner', first);
+    const failed = await system.untilIdle();
     await system.setReady('a2', true);
     await system.egressIP('brief', ['10.0.7.2'], { pool: 'a' });
+    await system.untilWritten('assigner', failed);
     await system.untilIdle();
     await system.api.delete(`${egressIPs}/brief`);
     await system.untilWritten('publisher', first);
@@ -47,7 +49,7 @@ describe('the publisher in shadow mode', function () {
     await system.plane.builtIn.patch(`${egressIPs}/web`, { metadata, status: { items } });
     const url = `${system.services.service('publisher').healthUrl}/metrics`;
     const none = /^sluice_shadow_differences 0$/m;
-    await eventually('there is no difference', { withinMs: 30_000, everyMs: 100 }, async () =>
+    await eventually('there is no difference', { everyMs: 100 }, async () =>
       none.test(await bodyOf(url)),
     );
     await system.untilIdle();
@@ -57,7 +59,7 @@ describe('the publisher in shadow mode', function () {
   it('writes no event after a restart', async () => {
     const before = await system.untilIdle();
     await system.services.service('publisher').restart();
-    await system.services.ready(30_000);
+    await system.services.ready();
     await system.assertIdle(before);
   });
 });

@@ -40,7 +40,7 @@ const longHolds = (length: number): readonly object[] =>
 /** The publisher may undo this write before the assigner has adopted it, so it is repeated. */
 export async function addLongHolds(api: Api, rangePath: string, count: number): Promise<void> {
   const holds = longHolds(count);
-  await eventually('the range counts the holds', { withinMs: 60_000, everyMs: 2_000 }, async () => {
+  await eventually('the range counts the holds', { everyMs: 2_000 }, async () => {
     const { status } = await api.get(rangePath);
     if (status.held >= count) return true;
     await api.patch(`${rangePath}/status`, { status: { holds } });

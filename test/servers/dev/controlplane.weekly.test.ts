@@ -66,7 +66,7 @@ describe('a control plane of the tests', function () {
         next.owner.stdin?.end();
         await next.ended;
       }
-      await eventually('its server is gone', { withinMs: 20_000 }, () => !isAlive(run.server));
+      await eventually('its server is gone', () => !isAlive(run.server));
       assert.equal(existsSync(run.folder), false);
     });
 

@@ -23,7 +23,7 @@ async function statusAsPublisher(plane: ControlPlane, method: string, path: stri
 
 /** The audit log has a request only after its answer. */
 const nextRefusal = (): Promise<string> =>
-  eventually('there is a refusal', { withinMs: 30_000 }, () => takeAllRefusals()[0]);
+  eventually('there is a refusal', () => takeAllRefusals()[0]);
 
 describe('the control plane of a test', function () {
   this.timeout(180_000);

@@ -5,7 +5,7 @@ import { EGRESS_IPCONFIG, HOST_CIDRS, PRIMARY_IFADDR } from '../../../core/annot
 import { EGRESSIPS, NODES } from '../../../core/kinds.ts';
 import { nodeObject, readiness } from '../../../dev/cluster/objects.ts';
 import { freePort } from '../../../dev/controlplane/port.ts';
-import { eventually, MAX_WAIT_MS } from '../../../dev/controlplane/wait.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 import { HealthAgent } from '../../../dev/emulators/health-agent.ts';
 import { NodePort } from '../../../dev/emulators/node-port.ts';
 import { makeUp, powerBy, type Up } from './site.ts';
@@ -67,7 +67,7 @@ for (const [platform, settings] of Object.entries(platforms))
     }
 
     async function untilMovedFrom(node: string) {
-      await eventually(`the address leaves ${node}`, { withinMs: MAX_WAIT_MS }, async () => {
+      await eventually(`the address leaves ${node}`, async () => {
         const [{ status }] = (await up.suite.api.get(EGRESSIPS)).items;
         return status.items?.some((item: { node: string }) => item.node !== node);
       });

@@ -5,12 +5,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EGRESS_IPCONFIG } from '../../../core/annotations.ts';
 import { EGRESSIPS, NODES } from '../../../core/kinds.ts';
-import { eventually, MAX_WAIT_MS } from '../../../dev/controlplane/wait.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 import { makeUp, type Run, type Suite, type Up } from './site.ts';
 
 const nodes = ['worker-1', 'worker-2'];
 const addresses = ['10.0.1.200', '10.0.1.201'];
-const waiting = { withinMs: MAX_WAIT_MS };
 
 describe('make test-e2e after Ctrl-C', () => {
   let up: Up;
@@ -33,7 +32,7 @@ describe('make test-e2e after Ctrl-C', () => {
   async function startAndPlace(): Promise<Run> {
     const run = await suite.start(words);
     await run.untilSaid(/^passed .* drain/m);
-    await eventually('a new EgressIP is on worker-2', waiting, async () => {
+    await eventually('a new EgressIP is on worker-2', async () => {
       const [egressIP] = await egressIPs();
       const isNew = egressIP?.spec.egressNodeSelector.matchLabels['e2e.sluice.dev/pool'] === 'a2';
       return isNew && egressIP.status?.items?.[0]?.node === 'worker-2';
@@ -45,7 +44,7 @@ describe('make test-e2e after Ctrl-C', () => {
   const interrupt = (run: Run, then: () => Promise<unknown>) =>
     up.frozen('stand-ins', async () => {
       run.signal('SIGINT');
-      await eventually('no EgressIP is left', waiting, async () => !(await egressIPs())[0]);
+      await eventually('no EgressIP is left', async () => !(await egressIPs())[0]);
       await then();
     });
 

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EGRESSIPS, NODES } from '../../../core/kinds.ts';
 import { readiness } from '../../../dev/cluster/objects.ts';
-import { eventually, MAX_WAIT_MS } from '../../../dev/controlplane/wait.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 import { isReady, nameOf } from '../../e2e/suite/cluster.ts';
 import { steps } from '../../hooks.ts';
 import { makeUp, type Suite, type Up } from './site.ts';
@@ -57,10 +57,10 @@ describe('make test-e2e with a power command that fails', () => {
     const halted = join(suite.folder, 'halted');
     const start = `[ -e ${halted} ] || exit 1; ${up.power().start}`;
     const run = await suite.start(wordsWith({ stop: `touch ${stopped}`, start }));
-    await eventually('power.stop has run', { withinMs: MAX_WAIT_MS }, () => existsSync(stopped));
+    await eventually('power.stop has run', () => existsSync(stopped));
     const [{ status }] = (await suite.api.get(EGRESSIPS)).items;
     run.signal('SIGINT');
-    await eventually('the EgressIP is deleted', { withinMs: MAX_WAIT_MS }, async () =>
+    await eventually('the EgressIP is deleted', async () =>
       (await suite.state()).names.every((name) => !name.startsWith('EgressIP ')),
     );
     await suite.api.patch(`${NODES}/${status.items[0].node}/status`, { status: readiness(false) });

@@ -43,11 +43,7 @@ describe('make test-e2e on a cluster that it must not harm', () => {
   }
 
   const untilAsMany = ({ length }: readonly string[]) =>
-    eventually(
-      'no object is left',
-      { withinMs: 60_000 },
-      async () => (await suite.state()).names.length === length,
-    );
+    eventually('no object is left', async () => (await suite.state()).names.length === length);
 
   const untilAnnotated = (key: string) =>
     eventually(`a node has ${key}`, { withinMs: 120_000, everyMs: 20 }, async () =>
