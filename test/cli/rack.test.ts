@@ -4,6 +4,7 @@ import { plan } from '../../cli/plan/plan.ts';
 import { rehearse } from '../../cli/rehearse/rehearse.ts';
 import { ZONE } from '../../core/annotations.ts';
 import type { Fact } from '../../core/events/fact.ts';
+import { ask as askLine } from './direct/ask.ts';
 import { egressIP, node, probe, Scene, seen, synced, where } from './scene.ts';
 import { logOf, screenAt } from './stage.ts';
 
@@ -81,6 +82,18 @@ describe('a lost rack in a rehearsal and in a plan', () => {
     assert.match(await planned(9, 10), ISOLATES);
     const configured = { ...synced('grpc'), isolationShare: 50 };
     assert.match(await planned(3, 5, configured), ISOLATES);
+  });
+
+  it('counts no router without egress IPs, as the prober does not', async () => {
+    const nodes = (names: readonly string[], first: number, labels: Record<string, string>) =>
+      names.flatMap((name, index) => [seen(node(name, first + index, labels)), probe(name, true)]);
+    const { events, nowMs } = new Scene()
+      .see(synced('grpc'), egressIP('web', ['203.0.113.100'], where({ egress: 'yes' })))
+      .see(...nodes(namesOf(3), 1, { [ZONE]: 'a', egress: 'yes' }))
+      .see(...nodes(['r0', 'r1', 'r2', 'r3'], 10, { [ZONE]: 'b' }))
+      .publish();
+    const { out } = await askLine(['plan', '--lose', 'zone/a'], { log: logOf(events), nowMs });
+    assert.match(out, ISOLATES);
   });
 
   it('isolates the prober if its hosts never answer, or only a watcher is left', async () => {
