@@ -134,6 +134,7 @@ function cellsOf({ address, node, sinceMs, state }: AddressReport, nowMs: number
 export function recordOf(report: Report): object {
   const { events, probing, components, egressIPs, isolated, hostsSilent } = report;
   const { headroom, bgp, fine, chosenBy, labels, maintenance, selectors, recent } = report;
+  const onlyRouters = headroom?.onlyRouters ?? {};
   return {
     fine: fine && report.knows('probes'),
     problems: report.problems.map(problemRecord),
@@ -161,6 +162,7 @@ export function recordOf(report: Report): object {
     ...(headroom !== undefined && { headroom: headroom.losses }),
     ...(headroom !== undefined && headroom.stops.length > 0 && { stopsSluice: headroom.stops }),
     ...(headroom !== undefined && headroom.routers.length > 0 && { lastRouters: headroom.routers }),
+    ...(Object.keys(onlyRouters).length > 0 && { onlyRouters }),
     ...(bgp !== undefined && { bgp }),
     ...(recent !== undefined && { incidents: recent.incidents }),
     ...(recent?.unknown && { incidentsUnknown: recent.unknown }),

@@ -5,7 +5,7 @@ import type { BgpConfig } from '../../../core/events/bgp.ts';
 import type { Node } from '../../../core/events/fact.ts';
 import { BgpBench } from './bench.ts';
 import { givenRouting } from './givens.ts';
-import { allSessions, routesIn } from './ovnk.ts';
+import { allSessions } from './ovnk.ts';
 
 export const APPLIED = 'FRRConfigurationApplied';
 export const MINUTE = 60_000;
@@ -37,12 +37,11 @@ export function changeNode(cluster: BgpBench, name: string, change: Partial<Node
   return cluster.observe({ kind: 'NodeObserved', node });
 }
 
-/** The letters of the nodes that advertise the network over a session which works. */
+/** The letters of the nodes whose FRR has loaded the network, and has a session which works. */
 export function nextHops(cluster: BgpBench) {
-  const routes = routesIn(cluster);
   const nodes = allSessions(cluster)
     .filter((session) => cluster.works(session))
-    .filter(({ node }) => routes[node]?.includes('10.100.0.0/16'))
+    .filter(({ prefixes }) => prefixes.includes('10.100.0.0/16'))
     .map(({ node }) => node.replace('worker-', ''));
   return [...new Set(nodes)].toSorted().join('');
 }
