@@ -42,18 +42,20 @@ export const fixedShareOf = ({ isolationShare, hostPort }: Settings): number | u
 const exceeds = (failing: number, probed: number, share: number, least: number): boolean =>
   failing >= least && failing * 100 > share * probed;
 
+export const watcherNodesOf = (pods: readonly InstallationPod[]): readonly string[] =>
+  pods.filter(({ component }) => component === 'watcher').map(({ node }) => node);
+
 /** `least`: fewer failing nodes than this isolate no prober. */
 export function isIsolatedBy(
   { probed, failing, down, answering }: Census,
   fixedShare: number | undefined,
-  pods: readonly InstallationPod[],
+  watcherNodes: readonly string[],
   least: number = MIN_NODES,
 ): boolean {
   if (!exceeds(failing, probed, fixedShare ?? USUAL_SHARE, least)) return false;
   if (fixedShare !== undefined || exceeds(failing, probed, RACK_SHARE, least)) return true;
   // A network policy does not keep a pod from its own node.
-  const isOwn = (name: string): boolean =>
-    pods.some(({ component, node }) => component === 'watcher' && node === name);
+  const isOwn = (name: string): boolean => watcherNodes.includes(name);
   if (answering.length < 2 && answering.every(isOwn)) return true;
   return exceeds(failing - down, probed - down, USUAL_SHARE, least);
 }
@@ -116,7 +118,10 @@ export class Isolation {
     const { failing, probed } = census;
     const share = fixedShareOf(settings);
     // It does not end because nodes are deleted and few are left, but when enough of them answer.
-    const hasLostMost = isIsolatedBy(census, share, pods, this.isolated ? 1 : MIN_NODES);
+    const least = this.isolated ? 1 : MIN_NODES;
+    // The list of pods may be missing, or late.
+    const watcherNodes = [...watcherNodesOf(pods), settings.ownNode ?? ''];
+    const hasLostMost = isIsolatedBy(census, share, watcherNodes, least);
     const hosts = beyondPodNetwork(nodes, settings);
     const isIsolated = hasLostMost || this.#lacksPodNetwork(hosts);
     if (isIsolated === this.isolated) return false;

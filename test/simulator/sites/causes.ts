@@ -8,7 +8,7 @@ import { CALM_MS } from '../twins/scenario.ts';
 import type { Twins } from '../twins/twins.ts';
 
 export const causes = {
-  reboot: 'a node reboots while an address waits for it',
+  reboot: 'an address goes to a node that boots',
   secondFault: 'an address moves to a node that fails too',
   cloud: 'a cloud takes long for a move',
   join: 'a node joins just as a label goes',

@@ -68,6 +68,22 @@ describe('assist beside a node without host-cidrs', () => {
   });
 });
 
+describe('a node that crashes, is NotReady, and boots while an address waits for it', () => {
+  it('gets that address only when it works', async () => {
+    const layout = {
+      machines: machinesOf('ea1', 'ea2'),
+      egressIPs: [['10.0.0.100', '10.0.0.101']],
+    };
+    const crash = [during('node dies', 'ea1', 25, 85), during('node boots', 'ea1', 85, 100)];
+    const all = await differences(layout, ...crash);
+    assertFaster(all);
+    assert.deepEqual(
+      all.map(({ lostMs }) => [...lostMs]),
+      [[]],
+    );
+  });
+});
+
 describe('a site that returns', () => {
   const machines = usual.machines.map((one) => ({ ...one, hasSecondary: true }));
   const egressIPs = [['10.10.0.100'], [1, 2, 3, 4].map((host) => `10.1.0.10${host}`)];

@@ -67,6 +67,22 @@ describe('assist is no worse than no Sluice', () => {
         { ...at(22, 'node loses its network but stays Ready', 'n1'), toMs: 22_000 + pauseMs },
       ));
 
+  it('when a firewall hides one of five nodes, and then the small size is cut off on another', async () => {
+    const egressNodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
+    const layout = { ...usual, sluiceNodes: ['n1'], machines: machinesOf(egressNodes) };
+    const faults = [
+      at(20, 'firewall hides a node from Sluice', 'n5'),
+      at(40, 'node loses its network but stays Ready', 'n1'),
+    ];
+    const plan = { ...twinPlan(1, layout), chaosMs: 60_000 };
+    let unlabelled: readonly string[] = [];
+    const { failure } = await playTwins({ plan, layout, faults }, (twins) => {
+      unlabelled = twins.assisted.removals.map(({ node }) => node);
+      judgeTwins(twins);
+    });
+    assert.deepEqual([failure?.sentence, unlabelled], [undefined, ['n5']]);
+  });
+
   it('when the small size is cut off on one of two egress nodes of a cloud', () =>
     assertHarmless(
       { egressNodes: ['n1', 'n2'], sluiceNodes: ['n1'], cloudCallMs: 3_000 },
