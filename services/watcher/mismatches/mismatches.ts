@@ -15,13 +15,14 @@ import {
 } from '../../../core/events/mismatch.ts';
 import { property, same } from '../../../core/json.ts';
 import { NODES } from '../../../core/kinds.ts';
-import { BRIDGE_EGRESS_IPS, markOf } from '../../../core/annotations.ts';
+import { BRIDGE_EGRESS_IPS, markOf, SECONDARY_EGRESS_IPS } from '../../../core/annotations.ts';
 import { egressIPLists, egressIPListTexts } from '../../../core/node-annotations.ts';
 import type { KubeObject, WatchEvent } from '../../../core/ports.ts';
 import { count, list } from '../../../core/sentences.ts';
 import type { Change } from '../objects/cache.ts';
 import { type Assigned, compare } from './compare.ts';
 import { Doubts } from './doubts.ts';
+import { LastUsers } from './last-users.ts';
 
 /** Changes within this time cost one comparison. */
 const GATHER_MS = 1_000;
@@ -53,8 +54,7 @@ export class Mismatches {
   readonly #assigned = new Map<string, Map<string, readonly Assigned[]>>();
   /** By EgressIP: the nodes in its status, and its addresses. */
   readonly #egressIPs = new Map<string, Pick<EgressIP, 'items' | 'addresses'>>();
-  /** By address: the last node that used it on a secondary host network, so a pod needed it. */
-  readonly #lastUsers = new Map<string, string>();
+  readonly #lastUsers: LastUsers = new LastUsers();
   readonly #reported = new Map<string, MismatchObserved>();
   readonly #reportedMs = new Map<string, number>();
   readonly #changed = new Set<string>();
@@ -99,6 +99,8 @@ export class Mismatches {
     if (known !== undefined) {
       doubts.hasBooted ||= known.bootID !== bootID;
       doubts.isRewritten ||= known.texts[BRIDGE_EGRESS_IPS] !== texts[BRIDGE_EGRESS_IPS];
+      // The next comparison may come too late to see that the node has taken them up.
+      for (const address of addedToSecondary(known.texts, texts)) this.#lastUsers.forget(address);
     }
     this.#witnesses.set(metadata.name, { differences, doubts, texts, bootID });
     this.#changed.add(metadata.name);
@@ -107,6 +109,7 @@ export class Mismatches {
   /** The node or its probes may have changed. */
   observeNode(name: string, exists: boolean): void {
     if (!exists) this.#witnesses.delete(name);
+    if (!exists) this.#lastUsers.update(name, [], this.#lastMs);
     if (this.#witnesses.has(name) || this.#reported.has(name)) this.#changed.add(name);
     else this.#reportedMs.delete(name);
   }
@@ -115,9 +118,9 @@ export class Mismatches {
   observeEgressIP(name: string, now: EgressIP | undefined): void {
     const before = this.#egressIPs.get(name);
     for (const { node } of before?.items ?? []) this.#assign(node, name, []);
-    if (this.#lastUsers.size > 0 && !same(before?.addresses, now?.addresses))
+    if (!same(before?.addresses, now?.addresses))
       for (const address of before?.addresses ?? [])
-        this.#lastUsers.delete(canonicalAddress(address));
+        this.#lastUsers.forget(canonicalAddress(address));
     if (now === undefined) return void this.#egressIPs.delete(name);
     this.#egressIPs.set(name, now);
     const isMarked = markOf(now) !== undefined;
@@ -191,6 +194,7 @@ export class Mismatches {
     const fact = this.#reported.get(name);
     const own = fact?.uid === node?.uid ? fact : undefined;
     const reported = new Map(own?.mismatches.map(({ address, reason }) => [address, reason]));
+    if (node === undefined) this.#lastUsers.update(name, [], nowMs);
     const found = node === undefined ? [] : this.#compare(node, witness, reported, nowMs);
     const differences = [...found].map(([address, now]) => {
       const isAlike = (other: MismatchReason | undefined): other is MismatchReason =>
@@ -205,7 +209,7 @@ export class Mismatches {
         ] as const;
       const isOmitted = witness.differences.size === 0 && (own?.more ?? 0) > 0;
       const sinceMs = isOmitted ? -Infinity : nowMs;
-      return [address, { reason: this.#reasonOf(now, address, name), sinceMs }] as const;
+      return [address, { reason: this.#reasonOf(now, address, name, nowMs), sinceMs }] as const;
     });
     witness.differences = new Map(differences);
     const isHung = node?.isHung === true;
@@ -228,19 +232,22 @@ export class Mismatches {
     const assigned = [...(this.#assigned.get(node.name)?.values() ?? [])];
     const found = compare(node, lists, assigned);
     doubts.update(found, lists.secondary ?? [], reported, nowMs);
-    for (const address of lists.secondary ?? [])
-      if (!found.has(address)) this.#lastUsers.set(address, node.name);
+    const used = (lists.secondary ?? []).filter((address) => !found.has(address));
+    this.#lastUsers.update(node.name, used, nowMs);
     return found;
   }
 
   /** An address that was in use until it moved here is still needed. */
-  #reasonOf(reason: MismatchReason, address: string, node: string): MismatchReason {
-    const lastUser = this.#lastUsers.get(address);
-    if (reason !== 'NotInUse' || lastUser === undefined) return reason;
-    if (lastUser !== node) return 'NotTakenUp';
-    this.#lastUsers.delete(address);
-    return reason;
+  #reasonOf(reason: MismatchReason, address: string, node: string, nowMs: number): MismatchReason {
+    const isNeeded = reason === 'NotInUse' && this.#lastUsers.hasJustMoved(address, node, nowMs);
+    return isNeeded ? 'NotTakenUp' : reason;
   }
+}
+
+function addedToSecondary(before: Witness['texts'], now: Witness['texts']): readonly string[] {
+  if (before[SECONDARY_EGRESS_IPS] === now[SECONDARY_EGRESS_IPS]) return [];
+  const known = new Set(egressIPLists(before).secondary);
+  return (egressIPLists(now).secondary ?? []).filter((address) => !known.has(address));
 }
 
 function describe({ mismatches, more }: MismatchObserved): string {

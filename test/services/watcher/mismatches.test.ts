@@ -170,6 +170,55 @@ describe("a node's own list of egress IPs", () => {
     assert.deepEqual(site.pass(60_000), [`b NotTakenUp ${SIDE}`]);
   });
 
+  describe('on a secondary network', () => {
+    const idle = (name: string) => node(name, { secondary: [] });
+    const dead = node('a', { secondary: [SIDE] }, false);
+
+    /** A pod runs, and node a has its address. */
+    function inUse(): Site {
+      const nodes = [node('a', { secondary: [SIDE] }), idle('b'), idle('c')];
+      const site = new Site().start(nodes, [egressIP('side', SIDE, 'a')]);
+      site.pass(600_000);
+      return site;
+    }
+
+    it('raises the alarm if an address that was in use fails over, and is not taken up', () => {
+      const site = inUse();
+      site.put(dead);
+      site.pass(12_000);
+      site.put(egressIP('side', SIDE, 'b'));
+      assert.deepEqual(site.pass(60_000), [`b NotTakenUp ${SIDE}`]);
+    });
+
+    for (const isDeleted of [false, true])
+      it(`raises none if the pod may have ended since the node ${isDeleted ? 'was deleted' : 'died'}`, () => {
+        const site = inUse();
+        site.put(dead);
+        if (isDeleted) site.input({ kind: 'Deleted', collection: NODES, name: 'a', uid: 'a' });
+        site.pass(60_000);
+        site.put(egressIP('side', SIDE, 'b'));
+        assert.deepEqual(site.pass(60_000), [`b NotInUse ${SIDE}`]);
+      });
+
+    it('raises none if the last pod ends just after the new node has listed the address', () => {
+      const site = inUse();
+      site.put(egressIP('side', SIDE, 'b'));
+      site.put(idle('a'));
+      site.put(node('b', { secondary: [SIDE] }));
+      site.put(idle('b'));
+      assert.deepEqual(site.pass(60_000), [`b NotInUse ${SIDE}`]);
+    });
+
+    it('ends the alarm with the drain that it advises, if the pod ended during the move', () => {
+      const site = inUse();
+      site.put(dead);
+      site.put(egressIP('side', SIDE, 'b'));
+      site.pass(60_000);
+      site.put(egressIP('side', SIDE, 'c'));
+      assert.deepEqual(site.pass(60_000), ['b agrees', `c NotInUse ${SIDE}`]);
+    });
+  });
+
   it('is reported once across restarts, and corrected if it changed meanwhile', () => {
     const web = [egressIP('web', WEB, 'b')];
     const site = new Site().start(pair, [egressIP('web', WEB, 'a')]);
