@@ -21,6 +21,7 @@ describe('a taken address', () => {
     ['10.0.0.254', `is the gateway of a (${GATEWAY_CONFIG})`],
     ['2001:db8::1', `is the gateway of a (${GATEWAY_CONFIG})`],
     ['10.0.0.0', 'is the network address of a subnet of a'],
+    ['2001:db8::', 'is the network address of a subnet of a'],
     ['10.0.0.255', 'is the broadcast address of a subnet of a'],
     ['10.1.0.127', 'is the broadcast address of a subnet of a'],
     ['10.0.0.70', 'is a host address of w'],
