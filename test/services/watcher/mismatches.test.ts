@@ -191,7 +191,7 @@ describe("a node's own list of egress IPs", () => {
     });
 
     for (const isDeleted of [false, true])
-      it(`raises none if the pod may have ended since the node ${isDeleted ? 'was deleted' : 'died'}`, () => {
+      it(`raises none long after the last user ${isDeleted ? 'was deleted' : 'died'}`, () => {
         const site = inUse();
         site.put(dead);
         if (isDeleted) site.input({ kind: 'Deleted', collection: NODES, name: 'a', uid: 'a' });

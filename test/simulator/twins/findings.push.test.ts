@@ -67,7 +67,7 @@ describe('assist is no worse than no Sluice', () => {
         { ...at(22, 'node loses its network but stays Ready', 'n1'), toMs: 22_000 + pauseMs },
       ));
 
-  it('when a firewall hides one of five nodes, and then the small size is cut off on another', async () => {
+  it('when one of five nodes is hidden, and the small size is cut off on another', async () => {
     const egressNodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
     const layout = { ...usual, sluiceNodes: ['n1'], machines: machinesOf(egressNodes) };
     const faults = [
