@@ -11,7 +11,7 @@ import {
   forPeople,
 } from '../services/publisher/report/difference.ts';
 import { publisher } from '../services/publisher/service.ts';
-import { EVERY_ROUTING } from '../services/publisher/targets/bgp-status/state.ts';
+import { EVERY_ROUTING } from '../services/publisher/targets/bgp-object/state.ts';
 
 export { type Difference, forPeople };
 

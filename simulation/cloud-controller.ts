@@ -191,6 +191,8 @@ class ObservedObjects {
   #replace(collection: Collection, objects: readonly KubeObject[]): void {
     if (collection === NODES) this.nodes.clear();
     else this.configs.clear();
+    // A restore of etcd brings deleted objects back.
+    for (const { metadata } of objects) this.#deleted.delete(metadata.uid);
     for (const object of objects) this.put(collection, object);
   }
 

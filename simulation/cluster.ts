@@ -117,6 +117,12 @@ export class SimulatedCluster implements Cluster {
     this.#notifier.notify();
   }
 
+  /** Puts back what `list` once gave. The watches show nothing of it until `release`. */
+  restore(collection: Collection, objects: readonly KubeObject[]): void {
+    this.hold(collection);
+    this.#store.restore(collection, objects);
+  }
+
   /** Whether the API server serves the kind. */
   setServed(collection: Collection, served: boolean): void {
     if (served) this.#served.add(collection);

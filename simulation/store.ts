@@ -77,6 +77,15 @@ export class Store {
     return this.update(collection, object, { ...object, metadata });
   }
 
+  /** As after a restore of etcd, these objects return with their uids and generations. */
+  restore(collection: Collection, objects: readonly KubeObject[]): void {
+    const kept = new Set(objects.map(({ metadata }) => metadata.uid));
+    for (const object of this.list(collection))
+      if (!kept.has(object.metadata.uid)) this.#remove(collection, object);
+    for (const object of objects)
+      if (this.get(collection, keyOf(collection, object)) !== object) this.#put(collection, object);
+  }
+
   #put(collection: Collection, given: JsonObject): KubeObject {
     const resourceVersion = String(++this.#version);
     const filled = this.#complete(collection, given);

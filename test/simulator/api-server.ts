@@ -40,6 +40,9 @@ export interface Snapshot {
   readonly version: number;
 }
 
+/** The `by` of the changes that a restore of etcd makes. */
+export const RESTORER: string = 'etcd';
+
 export class ApiServer {
   readonly history: Change[] = [];
   readonly #clock: Clock;
@@ -55,6 +58,8 @@ export class ApiServer {
   trouble: 'throttles' | 'stalls' | 'resets connections' | undefined;
   /** The watches and lists of the past show the cluster as it was at this version. */
   frozen: { readonly version: number; readonly untilMs: number } | undefined;
+  /** After a restore of etcd, each collection can be listed again only from its own time on. */
+  readonly unlistedUntilMs = new Map<Collection, number>();
   /** What the services write there is refused. */
   refusal: Refusal | undefined;
   #by = 'user';
@@ -108,6 +113,21 @@ export class ApiServer {
       a.metadata.name < b.metadata.name ? -1 : 1,
     );
     return { objects: sorted, version };
+  }
+
+  /** Puts the collections back to a version, as a restore of etcd that raises the revision does. */
+  restore(collections: readonly Collection[], version: number): void {
+    this.#by = RESTORER;
+    for (const one of collections) this.#store.restore(one, this.listAt(one, version).objects);
+    this.compacted = this.version;
+  }
+
+  get served(): readonly Collection[] {
+    return [...this.#served];
+  }
+
+  isListable(collection: Collection): boolean {
+    return (this.unlistedUntilMs.get(collection) ?? 0) <= this.#clock.nowMs();
   }
 
   /** Serves one request of `by`. */

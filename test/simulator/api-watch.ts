@@ -235,6 +235,7 @@ export function listAnswer(
   if (!place.searchParams.has('limit')) return undefined;
   if (!server.isServed(place.pathname))
     return failure(404, 'the server could not find the requested resource');
+  if (!server.isListable(place.pathname)) return failure(503, 'the cache is not ready');
   const limit = Number(place.searchParams.get('limit'));
   const [version = 0, from = 0] = (place.searchParams.get('continue') ?? '')
     .split(':')

@@ -2,10 +2,11 @@
 import { isObject, property } from '../../core/json.ts';
 import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, EVENTS } from '../../core/kinds.ts';
 import type { Draw } from './draw.ts';
-import { NODE_LOSS, type TimedFault } from './faults.ts';
+import { ETCD_RESTORE, NODE_LOSS, type TimedFault } from './faults.ts';
 import { addresses, nodeNames } from './objects.ts';
 import { partitionEffects } from './partitions.ts';
 import { probeEffects } from './probe-effects.ts';
+import { restoreEtcd } from './restores.ts';
 import { routingEffects } from './routing/fault-effects.ts';
 import { servicesOf } from './services.ts';
 import type { Simulation } from './simulation.ts';
@@ -75,6 +76,7 @@ const effects: Readonly<Record<TimedFault, (state: Simulation, draw: Draw) => st
   ...probeEffects,
   ...partitionEffects,
   [NODE_LOSS]: loseNode,
+  [ETCD_RESTORE]: restoreEtcd,
   'status meddled with': ({ server, meddled, scheduler }, draw) => {
     const objects = server.list(EGRESSIPS);
     if (objects.length === 0) return '';

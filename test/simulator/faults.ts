@@ -97,6 +97,9 @@ export const refusals = ['writes denied by a policy', 'webhook of all writes awa
 /** A power loss: the leaders and the NATS server on the node close no connection. */
 export const NODE_LOSS = 'node lost with everything on it';
 
+/** Only in the seeds from `FIRST_RESTORE_SEED` on. */
+export const ETCD_RESTORE = 'etcd restored';
+
 /** Only in the seeds from `FIRST_PARTITION_SEED` on. */
 export const partitions = [
   'rack lost',
@@ -116,7 +119,8 @@ export type TimedFault =
   | (typeof refusals)[number]
   | RoutingFault
   | Partition
-  | typeof NODE_LOSS;
+  | typeof NODE_LOSS
+  | typeof ETCD_RESTORE;
 export type Fault = Rate | TimedFault;
 
 export const faultKinds: readonly Fault[] = [

@@ -5,6 +5,7 @@ import {
   type TimedFault,
   timedFaults,
   constantShares,
+  ETCD_RESTORE,
   NODE_LOSS,
   partitions,
   rates,
@@ -44,6 +45,8 @@ export interface Shape {
   readonly drains?: 'obeyed' | 'ignored';
   /** Tenants claim addresses, and no other EgressIP exists. */
   readonly claims?: true;
+  /** etcd is restored from a backup. */
+  readonly restores?: true;
   /** These nodes route one network, while an administrator edits its config and drains them. */
   readonly routers?: readonly string[];
   /** That network is dual-stack, and each zone also has an IPv6 neighbor. */
@@ -101,6 +104,9 @@ export const FIRST_CLOUD_SEED = 2_000_000;
 /** From this seed on edits replace the peers in each cloud, and no one else ends sessions. */
 export const FIRST_EDIT_SEED = 3_000_000;
 
+/** From this seed on etcd is restored from a backup, and the kinds are listed in any order. */
+export const FIRST_RESTORE_SEED: number = 3_500_000;
+
 /** From this seed on tenants claim addresses: alone, on a cloud, and in assist. */
 export const FIRST_CLAIM_SEED = 4_000_000;
 
@@ -131,6 +137,7 @@ export function planOf(seed: number, keep?: ReadonlySet<number>): Plan {
   const shape = { ...shapeOf(random), routing: 'none' as Shape['routing'], ...besideOf(seed) };
   if (seed >= FIRST_ROLLOUT_SEED) return only(keep, rolloutsOf(seed, shape, random));
   if (seed >= FIRST_CLAIM_SEED) return only(keep, claimsOf(seed, shape, random));
+  if (seed >= FIRST_RESTORE_SEED) return only(keep, restoresOf(seed, shape, random));
   if (hasReturns(seed)) Object.assign(shape, { looks: true });
   if (hasPartitions(seed)) Object.assign(shape, { nodes: 5, egressIPs: 5, probing: 'grpc' });
   if (seed >= FIRST_DRAIN_SEED && seed < FIRST_CLOUD_SEED) {
@@ -244,6 +251,43 @@ function editsOf(seed: number, shape: Shape, draw: Draw): Plan {
     steps.sort(byTime);
   }
   return { seed, shape: { ...shape, ...few }, shares, steps, chaosMs: calmMs + editsMs };
+}
+
+const restoredShapes: readonly Partial<Shape>[] = [
+  { routing: 'named', cloud: false },
+  { routing: 'aws', cloud: true, movesInPlace: false },
+  { routing: 'none', cloud: true },
+  { routing: 'azure', cloud: false },
+  { routing: 'none', cloud: false, statusSubresource: false, beside: 'assist' },
+  { routing: 'gcp', cloud: false },
+];
+
+/** No machine is replaced, because a restore cannot bring one back. */
+const undoneRoutingSteps: readonly Step['kind'][] = [
+  ...(['config edited', 'config deleted', 'routing applied', 'routing deleted'] as const),
+  ...(['routing replaced', 'every routing deleted', 'network held by pods'] as const),
+];
+
+function restoresOf(seed: number, usual: Shape, draw: Draw): Plan {
+  const shape: Shape = {
+    ...usual,
+    ...restoredShapes[seed % restoredShapes.length],
+    restores: true,
+  };
+  const [calmMs, chaosMs] = [3 * 60_000, 15 * 60_000];
+  const some = (kinds: readonly Step['kind'][], most: number): readonly Step[] =>
+    Array.from({ length: draw.between(1, most) }, () => {
+      const step = stepOf(draw, draw.one(kinds), chaosMs - 2 * calmMs);
+      return { ...step, afterMs: calmMs + step.afterMs };
+    });
+  const steps = [...some(workloadSteps, 12), ...some([ETCD_RESTORE], 2)];
+  if (draw.chance(0.3)) steps.push(...some(['process killed', 'process paused'], 3));
+  if (shape.routing !== 'none') {
+    steps.push(stepOf(draw, 'config applied', 0), stepOf(draw, 'routing applied', 0));
+    steps.push(...some(undoneRoutingSteps, 8));
+  }
+  steps.push({ ...stepOf(draw, ETCD_RESTORE, 0), afterMs: chaosMs - calmMs });
+  return { seed, shape, shares: constantShares, steps: steps.sort(byTime), chaosMs };
 }
 
 /** The faults that are named after AWS stand for every cloud. */

@@ -19,6 +19,7 @@ export const subjects: readonly Subject[] = Object.entries({
   drains: plan.FIRST_DRAIN_SEED,
   clouds: plan.FIRST_CLOUD_SEED,
   edits: plan.FIRST_EDIT_SEED,
+  restores: plan.FIRST_RESTORE_SEED,
   claims: plan.FIRST_CLAIM_SEED,
   rollouts: plan.FIRST_ROLLOUT_SEED,
   twins: plan.FIRST_TWIN_SEED,

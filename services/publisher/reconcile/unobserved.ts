@@ -20,6 +20,12 @@ export function expectFact(state: SharedState, target: Target, atMs: number): vo
   readAt(state, target, atMs + FACT_MS, 0);
 }
 
+/** A fact that contradicts a write is late, or follows a restore of etcd. Only a read can tell. */
+export function doubtFact(state: SharedState, target: Target): void {
+  const dueMs: number = target.writes.unobserved?.dueMs ?? Infinity;
+  if (!target.isObserved && dueMs > state.nowMs + FACT_MS) expectFact(state, target, state.nowMs);
+}
+
 /** The object is read at that time, 0 = now, unless a fact has shown the write by then. */
 export function readAt(state: SharedState, target: Target, dueMs: number, reads: number): void {
   target.writes.unobserved = { dueMs, reads };

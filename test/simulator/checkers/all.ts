@@ -29,6 +29,7 @@ import { neighborsKeepRoutes } from './neighbors.ts';
 import { otherClouds } from './other-clouds.ts';
 import { poolCheckers } from './pools.ts';
 import { pathsKeepReady, readyHasPaths, readyIsLoaded } from './ready-paths.ts';
+import { restoredStay } from './restores.ts';
 import { rolloutEnds, transientsEnd } from './rollouts.ts';
 import { claims, finalizer, routed, routingOnlyOurs } from './routing.ts';
 import { sometimesChecker } from './sometimes.ts';
@@ -102,7 +103,23 @@ const rolloutCheckers = (): readonly Checker[] => [
   rolloutEnds(),
 ];
 
+/** The other checks judge a write by the cluster's past, which a restore undoes. */
+const restoreCheckers = (): readonly Checker[] => [
+  accepted(),
+  replayed(),
+  ready(),
+  assigned(),
+  asDecided(),
+  factsTrue(),
+  labelsAsIntended(),
+  routingOnlyOurs(),
+  routed(),
+  otherClouds(),
+  restoredStay(),
+];
+
 export function checkersOf(shape: Shape): readonly Checker[] {
+  if (shape.restores) return restoreCheckers();
   if (shape.routers !== undefined) return rolloutCheckers();
   if (shape.beside === 'pools') return [...poolCheckers(), ...allCheckers()];
   return shape.claims ? claimCheckers() : allCheckers();

@@ -7,10 +7,17 @@ import type { Target } from '../../state/target.ts';
 import { BgpCounters } from './counters.ts';
 import { BgpObjectTarget, type DesiredObject } from './target.ts';
 
+/** The owner of the objects that all CUDNBgpRoutings share. */
+export const EVERY_ROUTING = 'cudnbgprouting/*';
+
+const MAX_DELETIONS: number = 5_000;
+
 export class BgpObjects {
   readonly #byTitle = new Map<string, BgpObjectTarget>();
   /** By `cudnbgpconfig/cluster`, whose conditions say when an object cannot be written. */
   readonly #byOwner = new MultiMap<BgpObjectTarget>();
+  /** By uid, the decisions to delete objects that are gone. The oldest come first. */
+  readonly #deletions = new Map<string, DesiredObject>();
   /** By plural, as `KindObserved` says. */
   readonly served = new Map<string, boolean>();
   readonly counters = new BgpCounters();
@@ -42,7 +49,18 @@ export class BgpObjects {
     if (desired !== undefined) this.#byOwner.add(desired.decision.owner, target);
   }
 
+  /** A restore of etcd can bring the object back, and bgp does not repeat a decision. */
+  takeDeletion(uid: string): DesiredObject | undefined {
+    const desired: DesiredObject | undefined = this.#deletions.get(uid);
+    this.#deletions.delete(uid);
+    return desired;
+  }
+
   delete(target: BgpObjectTarget): void {
+    const { desired } = target;
+    if (desired?.decision.desired === 'absent') this.#deletions.set(desired.decision.uid, desired);
+    const [oldest = ''] = this.#deletions.keys();
+    if (this.#deletions.size > MAX_DELETIONS) this.#deletions.delete(oldest);
     this.setDesired(target, undefined);
     if (this.#byTitle.get(target.title) === target) this.#byTitle.delete(target.title);
   }
@@ -63,9 +81,13 @@ export interface OwnBgpObjectState {
   readonly bgpObjects: BgpObjects;
 }
 
+interface Owner extends Target, EventSubject {
+  readonly observed: { readonly deleting: boolean } | undefined;
+}
+
 export interface BgpObjectState extends SharedState, OwnBgpObjectState {
   /** The resources whose conditions and Kubernetes Events report on the objects of an owner. */
-  readonly bgpStatuses: { owners(owner: string): readonly (Target & EventSubject)[] };
+  readonly bgpStatuses: { owners(owner: string): readonly Owner[] };
 }
 
 /** The owner may need other conditions. */

@@ -78,7 +78,9 @@ export class BgpObjectTarget implements Target {
   }
 
   get isObserved(): boolean {
-    return this.writes.isShown(this.observed, this.confirmed);
+    const { observed, confirmed, deletedUid } = this;
+    const awaitsDeletion = observed?.uid === deletedUid && !observed.deleting;
+    return !awaitsDeletion && this.writes.isShown(observed, confirmed);
   }
 
   get retries(): readonly Retry[] {

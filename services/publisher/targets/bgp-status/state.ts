@@ -1,11 +1,8 @@
 /** All CUDNBgpConfigs and CUDNBgpRoutings. */
 import { isRoutingTopic } from '../../../../core/events/apis.ts';
 import type { Resource } from '../../../../core/events/bgp.ts';
-import type { BgpObjectState } from '../bgp-object/state.ts';
+import { type BgpObjectState, EVERY_ROUTING } from '../bgp-object/state.ts';
 import { BgpStatusTarget } from './target.ts';
-
-/** The owner of the objects that all CUDNBgpRoutings share. */
-export const EVERY_ROUTING = 'cudnbgprouting/*';
 
 export class BgpStatuses {
   readonly #byTitle = new Map<string, BgpStatusTarget>();

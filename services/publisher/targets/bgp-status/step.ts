@@ -1,6 +1,6 @@
 /** The next write to a CUDNBgpConfig or CUDNBgpRouting. */
 import { isOurFinalizer, isRoutingTopic } from '../../../../core/events/apis.ts';
-import type { BgpObjects } from '../bgp-object/state.ts';
+import { type BgpObjects, EVERY_ROUTING } from '../bgp-object/state.ts';
 import { objectStep } from '../bgp-object/step.ts';
 import {
   contentOfStatus,
@@ -9,7 +9,6 @@ import {
   sameStatus,
   type WriteProblem,
 } from './conditions.ts';
-import { EVERY_ROUTING } from './state.ts';
 import type { BgpStatusStep, BgpStatusTarget, DesiredStatus } from './target.ts';
 
 /** Undefined when no decision is on the object that exists, or all is as decided. */

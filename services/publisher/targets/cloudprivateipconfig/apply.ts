@@ -3,6 +3,7 @@ import { addressOfCloudName, isCloud } from '../../../../core/cloud-private-ip.t
 import type { StoredEvent } from '../../../../core/events/event.ts';
 import type { CloudPrivateIPConfig } from '../../../../core/events/fact.ts';
 import type { EgressOutcome } from '../../../../core/events/outcome.ts';
+import { doubtFact } from '../../reconcile/unobserved.ts';
 import { type CloudState, enqueueEgressIPs } from './state.ts';
 import { SOMEBODY } from './target.ts';
 
@@ -75,6 +76,7 @@ function observeCloudConfig(
     target.writes.retry.clear();
   if (observed?.owner !== '') target.reportedTo = undefined;
   state.cloudConfigs.observe(target, observed);
+  doubtFact(state, target);
   state.enqueue(target);
   enqueueEgressIPs(state, target);
 }

@@ -1,6 +1,9 @@
 /** CloudPrivateIPConfigs: one for each address that the cloud must put on a node. */
 import { CLOUD_OWNER } from '../../../../core/annotations.ts';
-import { property, textOf } from '../../../../core/json.ts';
+import { CLOUD_FINALIZER } from '../../../../core/cloud-private-ip.ts';
+import { listOf, property, textOf } from '../../../../core/json.ts';
+import { isDeleting } from '../../../../core/kube-object.ts';
+import type { KubeObject } from '../../../../core/ports.ts';
 import type { RequestsDone } from '../../reconcile/actions.ts';
 import type { TargetKind } from '../../reconcile/kind.ts';
 import { expectFact } from '../../reconcile/unobserved.ts';
@@ -44,6 +47,7 @@ export const cloudConfigKind: CloudConfigKind = {
       const node = textOf(property(stored['spec'], 'node'));
       const owner = textOf(property(stored.metadata, 'annotations', CLOUD_OWNER));
       state.cloudConfigs.observe(target, { ...observed, node, owner });
+      forgetUndone(target, stored);
     }
     // A fact will show any other object that has its name.
     state.enqueue(target);
@@ -61,6 +65,12 @@ export const cloudConfigKind: CloudConfigKind = {
   },
 };
 
+/** A restore of etcd undoes a deletion, and brings a finalizer back. */
+function forgetUndone(target: CloudConfigTarget, { metadata }: KubeObject): void {
+  if (!isDeleting(metadata)) target.deletedUid = '';
+  if (listOf(property(metadata, 'finalizers')).includes(CLOUD_FINALIZER)) target.unblockedUid = '';
+}
+
 /** The server has accepted the step. */
 function learn(
   state: CloudState,
@@ -72,7 +82,7 @@ function learn(
   target.changedMs = atMs;
   if (verb === 'move') target.recreations = 0;
   if (recreates?.because === 'givenUp') target.recreations++;
-  if (unblocks === true) target.unblockedUid = uid;
+  if (verb === 'delete') target.unblockedUid = unblocks === true ? uid : '';
   if (verb === 'delete') target.deletedUid = uid;
   else if (verb === 'create' && observed === undefined) expectFact(state, target, atMs);
   else if (verb === 'move' && observed?.uid === uid)

@@ -73,7 +73,10 @@ export class CloudConfigTarget implements CloudAddress {
   }
 
   get isObserved(): boolean {
-    return this.writes.isShown(this.observed, this.confirmed);
+    const { observed, confirmed, deletedUid, unblockedUid } = this;
+    const awaitsDeletion =
+      observed?.uid === deletedUid && (!observed.deleting || deletedUid === unblockedUid);
+    return !awaitsDeletion && this.writes.isShown(observed, confirmed);
   }
 
   get retries(): readonly Retry[] {
