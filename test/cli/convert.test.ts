@@ -1,10 +1,14 @@
 /** `sluice convert` prints twins: the watcher reads the same from both, or the command refuses. */
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { parseYaml, parseYamlDocuments } from '../../adapters/yaml.ts';
 import { converted } from '../../cli/convert/convert.ts';
 import { differingField } from '../../core/events/apis.ts';
+import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { cloudConfigurationOf } from '../../services/watcher/objects/project-beta.ts';
 import { configOf } from '../../services/watcher/objects/project-bgp.ts';
+import { ask } from './direct/ask.ts';
 import { finish, start } from './process.ts';
 
 // oxlint-disable-next-line no-explicit-any -- manifests are passed on as the files have them
@@ -57,6 +61,17 @@ describe('sluice convert', () => {
     const given = alpha({ aws }, { labels: { seen: null }, annotations: { note: null } });
     const { labels, annotations } = to('v1beta1', given).metadata;
     assert.deepEqual([labels, annotations], [{ seen: '' }, { note: '' }]);
+  });
+
+  it('quotes each text that kubectl would read as a number', async () => {
+    const texts = ['08_1', '09_2026', '0X1F', '0B1', '1_e3'];
+    const selector = Object.fromEntries(texts.map((text, index) => [`key-${index}`, text]));
+    const folder = temporaryFolder();
+    const file = join(folder, 'config.json');
+    writeFileSync(file, JSON.stringify(alpha({ aws, routerNodeSelector: selector })));
+    const { code, out } = await ask(['convert', '-f', file]).finally(() => removeFolder(folder));
+    assert.equal(code, 0);
+    for (const text of texts) assert.ok(out.includes(`: "${text}"\n`), out);
   });
 
   it('refuses a file that does not fit into memory', async () => {
