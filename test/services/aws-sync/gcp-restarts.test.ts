@@ -91,6 +91,15 @@ describe('nested virtualization', function () {
       assert.deepEqual([bench.phase, bench.restarts, bench.peers], ['Ready', 0, ours(1)]);
     });
 
+  it('does not restart a cordoned node with the label for egress IPs', async () => {
+    const bench = new Bench(1);
+    bench.gcp.alter(node, OLD);
+    const labels = { bgp_router: 'true', 'k8s.ovn.org/egress-assignable': '' };
+    bench.change(node, { cordoned: true, labels });
+    await bench.run(5 * MINUTE);
+    assert.deepEqual([bench.phase, bench.restarts, bench.peers], ['Ready', 0, ours(1)]);
+  });
+
   const types = {
     'e2-standard-4': 'Intel Broadwell',
     'n2d-standard-4': 'AMD Milan',
