@@ -89,6 +89,14 @@ describe('an uninstall where Sluice assigns', function () {
       await run('kubectl get mutatingadmissionpolicy sluice-keeps-status');
     });
 
+  it('keeps pools and the event log in an upgrade that would rename the objects', async () => {
+    const { status, err } = await system.upgrade({ 'bgp.enabled': false, fullnameOverride: 'new' });
+    assert.equal(status, 1);
+    assert.match(err, /would rename all objects.* fullnameOverride=sluice\./);
+    await run('kubectl get mutatingadmissionpolicy sluice-keeps-status');
+    await run('kubectl -n sluice get statefulset/sluice-nats');
+  });
+
   it('leaves pools in an upgrade once the publisher is stopped', async () => {
     await run('kubectl -n sluice scale deploy/sluice-publisher --replicas=0');
     await install({});
