@@ -78,7 +78,8 @@ describe('a hostile tenant with claims', function () {
     for (const path of [ranges, egressIPs, pathOf(honest)])
       assert.equal((await evil.call('GET', path)).status, 403, path);
     const forged = { ...claimOf('evil', 'forged', { range: 'none' }), status: { addresses } };
-    assert.equal((await write(evil, post(claimsIn('evil'), forged))).body.status, undefined);
+    const { body } = await write(evil, post(claimsIn('evil'), forged));
+    assert.equal(body.status?.addresses, undefined);
   });
 
   it('gets no address of others, and does not learn who has it', async () => {
@@ -130,7 +131,7 @@ describe('a hostile tenant with claims', function () {
       await evil.apply(claim);
       slowestMs = Math.max(slowestMs, await site.failsOver());
       await eventually('it has an answer', { everyMs: 20 }, async () => {
-        return (await evil.get(pathOf(claim))).status !== undefined;
+        return (await evil.get(pathOf(claim))).status.conditions !== undefined;
       });
       await evil.delete(pathOf(claim));
     }

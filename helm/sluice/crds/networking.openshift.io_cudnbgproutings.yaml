@@ -120,6 +120,9 @@ spec:
             status:
               type: object
               description: 'Observed state, set by the controller.'
+              # Helm and Flux take an object without a status for ready.
+              default:
+                observedGeneration: 0
               properties:
                 phase:
                   type: string

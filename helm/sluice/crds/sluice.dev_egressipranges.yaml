@@ -351,6 +351,9 @@ spec:
             status:
               type: object
               description: Observed state. Sluice writes it, and it is the only record of the holds.
+              # Helm and Flux take an object without a status for ready.
+              default:
+                observedGeneration: 0
               properties:
                 total:
                   type: integer
