@@ -55,6 +55,8 @@ const written: readonly Question[] = [
   ['patch', 'networking.openshift.io', 'cudnbgproutings/status'],
   ['patch', 'networking.openshift.io', 'bgpcloudconfigurations/status'],
   ['patch', 'networking.openshift.io', 'bgproutings/status'],
+  ['list', 'networking.openshift.io', 'cudnbgproutings'],
+  ['list', 'networking.openshift.io', 'bgproutings'],
   ['delete', 'k8s.ovn.org', 'clusteruserdefinednetworks'],
   // references.test.ts has the limits of this right.
   ['delete', 'k8s.ovn.org', 'routeadvertisements'],

@@ -1,6 +1,6 @@
 /** After a restore of etcd the log is newer than the cluster, and each kind is listed on its own. */
 import assert from 'node:assert/strict';
-import { ADVERTISED } from '../../core/annotations.ts';
+import { ADVERTISED, EGRESS_ASSIGNABLE } from '../../core/annotations.ts';
 import { property } from '../../core/json.ts';
 import {
   ADVERTISEMENTS,
@@ -18,6 +18,7 @@ import {
   ROUTINGS,
 } from '../../core/kinds.ts';
 import type { Collection, KubeObject } from '../../core/ports.ts';
+import { wayOf } from '../../core/ways.ts';
 import {
   config,
   namespace,
@@ -134,6 +135,17 @@ describe('BGP routing after a restore of etcd', () => {
     assert.equal(network()?.metadata.uid, before);
   });
 
+  it('gives a restored routing its own subnet, not that of a later network', async () => {
+    await remove(`${ROUTINGS}/prod`);
+    world.create(ROUTINGS, routing('prod', 'prod', '10.100.0.0/16'));
+    const backup = backupOf(ALL);
+    await remove(`${ROUTINGS}/prod`);
+    world.create(ROUTINGS, routing('later', 'prod', '10.200.0.0/16'));
+    await world.advance(MINUTE_MS);
+    await restore(backup, [ROUTINGS]);
+    assert.match(JSON.stringify(network()), /10\.100\.0\.0/);
+  });
+
   it('deletes a restored network whose routing is really gone', async () => {
     const backup = backupOf([CUDNS]);
     await remove(`${ROUTINGS}/prod`);
@@ -225,5 +237,25 @@ describe('an egress IP on a cloud after a restore of etcd', () => {
     cloud.releaseFailures.clear();
     await remove(`${EGRESSIPS}/web`);
     assert.deepEqual([uid(), cloud.addresses.size], [undefined, 0]);
+  });
+});
+
+describe('a label in assist after a restore of etcd', () => {
+  afterEach(() => world.end());
+
+  it('leaves a drained node that was deleted since the backup', async () => {
+    world = new World({ way: wayOf('assist'), settings: { probing: 'off' } });
+    for (const name of ['a', 'b']) world.node(name);
+    world.egressIP('web', ['10.0.1.5']);
+    world.builtIn.start();
+    world.start();
+    await world.advance(MINUTE_MS);
+    world.drain('a');
+    const backup = backupOf([NODES, EGRESSIPS]);
+    await world.advance(MINUTE_MS);
+    await remove(`${NODES}/a`);
+    await restore(backup, [NODES]);
+    const labels = property(world.cluster.get(NODES, 'a'), 'metadata', 'labels');
+    assert.deepEqual([property(labels, EGRESS_ASSIGNABLE), world.nodesOf('web')], [undefined, 'b']);
   });
 });

@@ -283,7 +283,9 @@ function restoresOf(seed: number, usual: Shape, draw: Draw): Plan {
   const steps = [...some(workloadSteps, 12), ...some([ETCD_RESTORE], 2)];
   if (draw.chance(0.3)) steps.push(...some(['process killed', 'process paused'], 3));
   if (shape.routing !== 'none') {
-    steps.push(stepOf(draw, 'config applied', 0), stepOf(draw, 'routing applied', 0));
+    // No backup has a routing without a config, for whose network Sluice would keep the sessions.
+    steps.push(stepOf(draw, 'config applied', 0));
+    steps.push({ ...stepOf(draw, 'routing applied', 0), afterMs: 100 });
     steps.push(...some(undoneRoutingSteps, 8));
   }
   steps.push({ ...stepOf(draw, ETCD_RESTORE, 0), afterMs: chaosMs - calmMs });

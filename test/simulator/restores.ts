@@ -27,10 +27,11 @@ export function restoreEtcd(state: Simulation, draw: Draw): string {
 }
 
 /** Half of the backups precede a deed of a user. The others catch Sluice in the middle of work. */
-function backupVersion({ history }: ApiServer, draw: Draw): number {
+function backupVersion({ history, version }: ApiServer, draw: Draw): number {
   const startMs: number = history[0]?.atMs ?? 0;
   const later = history.filter(({ atMs }) => atMs > startMs);
   const deeds = later.filter(({ by }) => by === 'user');
+  if (later.length === 0) return version;
   return draw.one(deeds.length > 0 && draw.chance(0.5) ? deeds : later).version - 1;
 }
 

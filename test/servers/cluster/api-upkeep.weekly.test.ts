@@ -5,17 +5,34 @@ import { join } from 'node:path';
 import { openCluster } from '../../../adapters/kubernetes/cluster.ts';
 import { inCluster } from '../../../adapters/kubernetes/in-cluster.ts';
 import { kubeconfig } from '../../../adapters/kubernetes/kubeconfig.ts';
-import { NODES } from '../../../core/kinds.ts';
+import { CONFIGS, CUDNS, FRR_CONFIGURATIONS, NODES, ROUTINGS } from '../../../core/kinds.ts';
 import { brief } from '../../adapters/kubernetes-setting.ts';
 import { type ControlPlane, startControlPlane } from '../../../dev/controlplane/controlplane.ts';
 import { startServices } from '../../../dev/controlplane/services.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
+import { config, namespace, routing } from '../../../dev/cluster/bgp-objects.ts';
+import { BgpSystem } from '../../../dev/cluster/bgp-system.ts';
 import { assignmentsOf, egressIPs } from '../../../dev/cluster/objects.ts';
 import { System } from '../../../dev/cluster/system.ts';
 import { fixture } from '../../fixture.ts';
 
 const { signal } = new AbortController();
 const metadata = { name: 'sluice' };
+
+/** Without fsync, etcd's files are complete only a moment after the last write. */
+function backUpEtcd({ etcd, folder }: ControlPlane): void {
+  etcd.freeze();
+  cpSync(join(folder, 'etcd'), join(folder, 'backup'), { recursive: true });
+  etcd.thaw();
+}
+
+async function restoreEtcd({ apiserver, etcd, folder }: ControlPlane): Promise<void> {
+  await Promise.all([apiserver.kill(), etcd.kill()]);
+  rmSync(join(folder, 'etcd'), { recursive: true });
+  cpSync(join(folder, 'backup'), join(folder, 'etcd'), { recursive: true });
+  await etcd.start();
+  await apiserver.start();
+}
 
 describe('Sluice on a control plane', function () {
   this.timeout(240_000);
@@ -44,11 +61,8 @@ describe('Sluice on a control plane', function () {
     await system.pool('a', 'a1');
     await system.egressIP('kept', ['10.0.9.1'], { pool: 'a' });
     await until('kept', '10.0.9.1 on a1');
-    // Without fsync, etcd's files are complete only a moment later.
     await system.untilIdle();
-    plane.etcd.freeze();
-    cpSync(at('etcd'), at('backup'), { recursive: true });
-    plane.etcd.thaw();
+    backUpEtcd(plane);
     for (let count = 0; count < 200; count++) await system.label('a1', { count: String(count) });
     await system.pool('a', 'a2');
     await system.label('a1', { pool: null });
@@ -60,11 +74,7 @@ describe('Sluice on a control plane', function () {
     const watch = cluster.watch(NODES, signal)[Symbol.asyncIterator]();
     try {
       assert.deepEqual(brief((await watch.next()).value), ['Listed 2']);
-      await Promise.all([plane.apiserver.kill(), plane.etcd.kill()]);
-      rmSync(at('etcd'), { recursive: true });
-      cpSync(at('backup'), at('etcd'), { recursive: true });
-      await plane.etcd.start();
-      await plane.apiserver.start();
+      await restoreEtcd(plane);
       const startMs = performance.now();
       const relisted = watch.next();
       await system.egressIP('new', ['10.0.9.2'], { pool: 'a' });
@@ -126,5 +136,50 @@ describe('Sluice on a control plane', function () {
     } finally {
       await cluster.close();
     }
+  });
+});
+
+describe('BGP routing on a control plane', () => {
+  let system: BgpSystem;
+  before(async () => {
+    system = new BgpSystem(await startControlPlane({ platform: 'all' }));
+    await system.startDoubles(undefined, true, true);
+    await system.startServices();
+  });
+  after(() => system?.stop());
+
+  it('keeps a restored network, and writes a restored edit, without a restart', async () => {
+    const { api, plane, services } = system;
+    const network = `${CUDNS}/cluster-udn-prod`;
+    const hasNeighbor = async (): Promise<boolean> =>
+      JSON.stringify(await api.get(FRR_CONFIGURATIONS)).includes('"10.0.1.9"');
+    await system.create(namespace('machines', 'prod'));
+    await system.create(config());
+    await system.create(routing('prod', 'prod', '10.100.0.0/16'));
+    await system.untilPhase('cudnbgproutings', 'prod', 'Ready');
+    const { uid } = (await api.get(network)).metadata;
+
+    // The backup has an edit that has not reached the routers.
+    await services.service('bgp').stop();
+    const { spec } = await api.get(`${CONFIGS}/cluster`);
+    spec.bgp.availabilityZones[0].neighbors.push({ address: '10.0.1.9', remoteASN: 64_512 });
+    await api.patch(`${CONFIGS}/cluster`, { spec });
+    await system.untilIdle();
+    backUpEtcd(plane);
+    await services.service('bgp').start();
+    await eventually('the edit is written', hasNeighbor);
+    await system.delete('cudnbgproutings', 'prod');
+    await system.until('the routing is gone', () => system.names('cudnbgproutings').length === 0);
+
+    await restoreEtcd(plane);
+    await eventually('the edit is written again', { everyMs: 200 }, hasNeighbor);
+    // Sluice corrects this status only after it has listed the routings.
+    await api.patch(`${ROUTINGS}/prod/status`, { status: { observedGeneration: 0 } });
+    await eventually('the routing is served again', { everyMs: 200 }, async () => {
+      return (await api.get(`${ROUTINGS}/prod`)).status.observedGeneration === 1;
+    });
+    const { metadata: restored } = await api.get(network);
+    assert.deepEqual([restored.uid, restored.deletionTimestamp], [uid, undefined]);
+    assert.equal(restored.labels['sluice.dev/advertised'], 'true');
   });
 });

@@ -17,6 +17,8 @@ export function objectStep(
   const { content, decision } = desired;
   if (observed === undefined || isDeletedUnseen(target)) {
     if (decision.desired === 'absent' || object === 'Network') return undefined;
+    // Such a decision repeats the spec of a network that is gone, and a new one would keep it.
+    if (object === 'ClusterUserDefinedNetwork' && decision.uid !== '') return undefined;
     // Before the first complete list, an object that no fact shows may exist.
     if (objects.served.get(kinds[object].plural) !== true) return undefined;
     return { verb: 'create', uid: '', content, desired, differing: [] };

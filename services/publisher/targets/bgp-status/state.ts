@@ -26,8 +26,10 @@ export class BgpStatuses {
 
   /** Forgets one that neither the cluster nor a decision has. */
   forget(resource: BgpStatusTarget): void {
-    const { observed, conclusion, writes, recording, title } = resource;
+    const { observed, conclusion, awsConclusion, writes, recording, title } = resource;
     if (observed !== undefined || conclusion !== undefined) return;
+    // aws-sync does not repeat its decision for a config that a restore of etcd brings back.
+    if (awsConclusion !== undefined) return;
     if (writes.inFlight !== undefined || recording !== undefined) return;
     if (this.#byTitle.get(title) === resource) this.#byTitle.delete(title);
   }
