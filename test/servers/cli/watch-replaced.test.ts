@@ -38,7 +38,8 @@ describe('status --watch', () => {
     connection.subscribe(`$JS.API.DIRECT.GET.${STREAM}`, {
       callback: (_, message) => void (polls += Number(message.string().includes(since))),
     });
-    await eventually('the command follows', () => polls >= times).finally(() => connection.close());
+    await eventually('the command follows', () => polls >= times);
+    await connection.close();
   }
 
   it('fails when a log without a recent event is replaced', async () => {
