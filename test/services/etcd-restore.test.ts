@@ -1,4 +1,4 @@
-/** After a restore of etcd the log is newer than the cluster, and each kind is listed on its own. */
+/** After a restore of etcd the log is newer than the cluster, and each kind is listed alone. */
 import assert from 'node:assert/strict';
 import { ADVERTISED, EGRESS_ASSIGNABLE } from '../../core/annotations.ts';
 import { property } from '../../core/json.ts';
@@ -106,7 +106,7 @@ describe('BGP routing after a restore of etcd', () => {
     'all but the routings': ALL.filter((one) => one !== ROUTINGS),
   };
   for (const [title, first] of Object.entries(orders))
-    it(`keeps each object of a deleted routing and config, if ${title} are listed first`, async () => {
+    it(`keeps all objects of a deleted config, if ${title} are listed first`, async () => {
       const [backup, before] = [backupOf(ALL), uids()];
       await remove(`${ROUTINGS}/prod`, `${CONFIGS}/cluster`);
       assert.deepEqual(uids(), []);
@@ -154,7 +154,7 @@ describe('BGP routing after a restore of etcd', () => {
   });
 
   for (const finalizers of [[], ['networking.openshift.io/cudnbgprouting']])
-    it(`gives the network's name to a waiting routing with ${finalizers.length} copied finalizers`, async () => {
+    it(`frees the name for a waiting routing with ${finalizers.length} finalizers`, async () => {
       world.create(BGP_ROUTINGS, {
         apiVersion: 'networking.openshift.io/v1beta1',
         kind: 'BGPRouting',
@@ -221,7 +221,7 @@ describe('an egress IP on a cloud after a restore of etcd', () => {
   afterEach(() => world.end());
 
   for (const first of ALL)
-    it(`keeps its node if its hanging release was undone, and ${first} is listed first`, async () => {
+    it(`keeps its node after an undone release, if ${first} is listed first`, async () => {
       const [backup, before] = [backupOf(ALL), uid()];
       cloud.releaseFailures.set('a', 'the cloud is busy');
       await remove(`${EGRESSIPS}/web`);
