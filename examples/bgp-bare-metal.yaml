@@ -2,8 +2,7 @@
 # their own addresses. It needs OVN-Kubernetes with frr-k8s, as on OpenShift.
 # Works in every way, except a takeover of OVN-Kubernetes up to 1.3.
 #
-#   kubectl label node worker-1 bgp_router=true rack=a
-#   kubectl label node worker-2 bgp_router=true rack=b
+#   kubectl label node worker-1 worker-2 bgp_router=true rack=a
 #   kubectl apply -f bgp-bare-metal.yaml
 #   kubectl wait bgpcc/cluster bgprouting/shop --for=condition=Available --timeout=5m
 apiVersion: networking.openshift.io/v1beta1
@@ -16,11 +15,12 @@ spec:
   bgp:
     localASN: 65001
     livenessDetection: bfd
+    # Both nodes reach both switches, so either node can be rebooted.
     peerGroups:
       - nodeSelector: { rack: a }
-        neighbors: [{ address: 203.0.113.1, remoteASN: 64512 }]
-      - nodeSelector: { rack: b }
-        neighbors: [{ address: 203.0.113.2, remoteASN: 64512 }]
+        neighbors:
+          - { address: 203.0.113.1, remoteASN: 64512 }
+          - { address: 203.0.113.2, remoteASN: 64512 }
 ---
 apiVersion: v1
 kind: Namespace

@@ -2,7 +2,7 @@
  * Tells whether a report of frr-k8s must be newer than the last change of its session. A report
  * has no time of its own, and an old session stays `Established` until FRR is read again.
  */
-import type { PeerReplacement } from '../events/aws.ts';
+import type { ObservedPeer, PeerReplacement } from '../events/aws.ts';
 import type { Session } from '../events/bgp.ts';
 import { MAX_RELOAD_MS, MAX_REPORT_DELAY_MS, neighborWaitMs } from '../rollout.ts';
 import type { FrrNeighbor } from './frr-spec.ts';
@@ -44,6 +44,8 @@ interface History {
   up: Moment | undefined;
 }
 
+const OPEN_STATES: readonly string[] = ['pending', 'available'];
+
 const hasEndedInFrr = ({ ended, isClosed }: Change, { atMs }: Moment): boolean =>
   ended !== undefined && (isClosed === true || atMs - ended.atMs >= MAX_RELOAD_MS);
 
@@ -59,6 +61,10 @@ export class Reports {
   #changing: ReadonlySet<string> | undefined;
   /** By node, when the replacement of its peers may have stopped halfway. */
   #stoppedMs = new Map<string, number>();
+  /** By endpoint of a cloud, the ids and states of the peers that can give a node a session. */
+  readonly #peers = new Map<string, ReadonlySet<string>>();
+  /** By node, when one of its peers was last created or became available. */
+  readonly #peeredMs = new Map<string, number>();
 
   /** These are all neighbors of the node. Without `knowsPast` they count as changed. */
   observeNeighbors(
@@ -111,6 +117,17 @@ export class Reports {
     }
     this.#changing = changing;
     this.#stoppedMs = stoppedMs;
+  }
+
+  /** A new peer opens a session without any change on its node. Returns whether there is one. */
+  observePeers(endpoint: string, peers: readonly ObservedPeer[], atMs: number): boolean {
+    const keyOf = ({ id, state }: ObservedPeer): string => `${id} ${state}`;
+    const open = peers.filter(({ node, state }) => node !== '' && OPEN_STATES.includes(state));
+    const added = open.filter((peer) => this.#peers.get(endpoint)?.has(keyOf(peer)) !== true);
+    if (open.length === 0) this.#peers.delete(endpoint);
+    else this.#peers.set(endpoint, new Set(open.map(keyOf)));
+    for (const { node } of added) this.#peeredMs.set(node, atMs);
+    return added.length > 0;
   }
 
   observeOutage(node: string, { sequence }: Moment): void {
@@ -193,16 +210,17 @@ export class Reports {
     this.#downSequences.delete(node);
     this.#startedMs.delete(node);
     this.#changes.delete(node);
+    this.#peeredMs.delete(node);
   }
 
-  /** When the node last got a neighbor or other settings, came back, or started. */
+  /** When the node last got a neighbor, a peer or other settings, came back, or started. */
   changedMs(node: string): number {
     const changes = [...(this.#changes.get(node)?.values() ?? [])];
     const own = [...this.#histories.values()].filter((history) => history.node === node);
     const returns = own.map(({ returnedMs = 0 }) => returnedMs);
     const isUp = own.some(({ up }) => up !== undefined);
-    const startedMs = isUp ? 0 : (this.#startedMs.get(node) ?? 0);
-    return Math.max(startedMs, ...changes.map(({ atMs }) => atMs), ...returns);
+    const openings = isUp ? [] : [this.startedMs(node), this.#peeredMs.get(node) ?? 0];
+    return Math.max(0, ...openings, ...changes.map(({ atMs }) => atMs), ...returns);
   }
 
   /** When the node lost a session that was opened with other settings; 0 = it had none. */

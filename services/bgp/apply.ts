@@ -22,7 +22,10 @@ export function apply(state: State, { stream, sequence, atMs, event }: StoredEve
   if (stream === 'bgp') return applyOwn(state, event, atMs);
   if (event.kind === 'NeighborsObserved')
     state.reports.observeReplacements(event.replacements?.nodes ?? [], atMs);
-  const changes = [applyFact(state, event), applyRoutingFact(state, event, { sequence, atMs })];
+  const changes = [
+    applyFact(state, event, atMs),
+    applyRoutingFact(state, event, { sequence, atMs }),
+  ];
   if (changes.includes(true)) state.enqueue({ stream, sequence });
 }
 
@@ -55,7 +58,7 @@ function noteFrrDecision(state: State, name: string, atMs: number): void {
 }
 
 /** Returns whether the event can change a decision. */
-function applyFact(state: State, event: Event): boolean {
+function applyFact(state: State, event: Event, atMs: number): boolean {
   switch (event.kind) {
     case 'NodeObserved':
       return [observePodSubnets, observeNetworks, observeIfaddr, observeNode]
@@ -92,6 +95,8 @@ function applyFact(state: State, event: Event): boolean {
     case 'RouteServersObserved':
       state.routeServers.set(event.region, event.servers);
       return true;
+    case 'PeersObserved':
+      return state.reports.observePeers(event.endpoint, event.peers, atMs);
     case 'AwsDecided':
       state.awsDecided.set(idOf(event), event);
       return true;

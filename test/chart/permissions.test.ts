@@ -61,6 +61,7 @@ const written: readonly Question[] = [
   // references.test.ts has the limits of this right.
   ['delete', 'k8s.ovn.org', 'routeadvertisements'],
   ['create', 'frrk8s.metallb.io', 'frrconfigurations', frr],
+  ['create', 'frrk8s.metallb.io', 'bgpsessionstates', frr],
 ];
 
 const unwritable: readonly Question[] = [
@@ -78,6 +79,8 @@ const unwritable: readonly Question[] = [
   ['delete', 'networking.openshift.io', 'cudnbgpconfigs', { name: 'cluster' }],
   ['deletecollection', 'k8s.ovn.org', 'routeadvertisements'],
   ['create', 'frrk8s.metallb.io', 'frrconfigurations', { namespace: 'default' }],
+  ['patch', 'frrk8s.metallb.io', 'bgpsessionstates/status', frr],
+  ['delete', 'frrk8s.metallb.io', 'bgpsessionstates', frr],
   ['create', 'events.k8s.io', 'events', { namespace: 'kube-system' }],
   ['get', '', 'secrets', { namespace }],
   ['create', '', 'pods', { namespace }],

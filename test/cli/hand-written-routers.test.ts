@@ -26,7 +26,7 @@ async function routedByHand(letters: string, network: object = LAYER2) {
 async function verdicts(bench: BgpBench) {
   await bench.rest();
   const status = (await headroomOf(bench))('node/worker-a');
-  const plan = await planned(bench, { lose: ['worker-a'] });
+  const plan = await planned(bench, ['--lose', 'worker-a']);
   const drain = await drained(bench, ['worker-a']);
   return [status, plan, drain].map(({ isSafe }) => isSafe);
 }

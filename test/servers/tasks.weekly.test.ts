@@ -34,8 +34,7 @@ describe('a task of the manual', function () {
       const command = documented('docs/guide/rosa.md', words).replaceAll('NODE', 'worker-1');
       return up.sh(`${SHELL}; ${command}`);
     };
-    await up.sh('kubectl label node worker-1 bgp_router=true rack=a');
-    await up.sh('kubectl label node worker-2 bgp_router=true rack=b');
+    await up.sh('kubectl label node worker-1 worker-2 bgp_router=true rack=a');
     await up.sh('kubectl apply -f bgp-bare-metal.yaml');
     await up.sh('kubectl wait bgprouting/shop --for=condition=Available --timeout=3m');
     await untilAdvertisedBy('worker-1', 'worker-2');

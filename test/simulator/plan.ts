@@ -32,6 +32,8 @@ export interface Shape {
   readonly movesInPlace: boolean;
   readonly statusSubresource: boolean;
   readonly probing: 'off' | 'tcp' | 'grpc';
+  /** frr-k8s reports only at its polls. */
+  readonly ignoresInquiries?: boolean;
   readonly nodes: number;
   readonly egressIPs: number;
   readonly pageSize: number;

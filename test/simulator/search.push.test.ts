@@ -63,6 +63,8 @@ describe('the search for bugs', () => {
   const mended = [
     ['a watcher starts while most nodes were never heard', 579_901, new Set([27, 28, 29])],
     ['an FRRConfiguration is deleted while bgp starts', 2_064_040, undefined],
+    ['a router gets its first peer just before an edit', 2_742_911, undefined],
+    ['a drain ends during a turn with a mistyped ASN', 5_731_091, new Set([1, 2, 3, 4, 5])],
   ] as const;
   for (const [story, seed, steps] of mended)
     it(`finds no fault when ${story}`, async function () {

@@ -1,4 +1,5 @@
 /** frr-k8s on a real API server: a pod on each node, and a BGPSessionState per session. */
+import { inquiryName } from '../../../core/routing/inquiries.ts';
 import { type KubeObject, Watched } from '../../cluster/watched.ts';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
 import { keepPolling } from '../../controlplane/wait.ts';
@@ -83,6 +84,7 @@ class Frr implements FrrDouble {
   readonly #configs: Watched<FrrConfiguration & KubeObject>;
   readonly #nodes: Watched<KubeObject & { readonly metadata: { readonly labels?: Labels } }>;
   readonly #secrets: Watched<Secret>;
+  readonly #states: Watched<KubeObject>;
   /** Node → its pod. */
   readonly #pods = new Map<string, { readonly uid: string; readonly speaker: Speaker }>();
   readonly #reported = new Map<string, Reported>();
@@ -102,6 +104,8 @@ class Frr implements FrrDouble {
     this.#configs = new Watched(plane, frrConfigurations);
     this.#nodes = new Watched(plane, '/api/v1/nodes');
     this.#secrets = new Watched(plane, `/api/v1/namespaces/${FRR_NAMESPACE}/secrets`);
+    this.#states = new Watched(plane, sessionStates);
+    void this.#states.start();
     void this.#secrets.start();
     void this.#configs.start();
     void this.#nodes.start();
@@ -113,6 +117,7 @@ class Frr implements FrrDouble {
     this.#configs.stop();
     this.#nodes.stop();
     this.#secrets.stop();
+    this.#states.stop();
     await this.#ended;
   }
 
@@ -143,7 +148,17 @@ class Frr implements FrrDouble {
     return keepPolling(PASS_MS, this.#stop.signal, () => this.#update());
   }
 
+  /** The real one reads FRR for each new BGPSessionState, and deletes one without a neighbor. */
+  async #answerInquiries(): Promise<void> {
+    for (const [node, { speaker }] of this.#pods) {
+      if (!this.#states.objects.has(inquiryName(node))) continue;
+      await this.#plane.api.call('DELETE', `${sessionStates}/${inquiryName(node)}`);
+      speaker.pollSoon();
+    }
+  }
+
   async #update(): Promise<void> {
+    await this.#answerInquiries();
     const reports = this.#reports();
     for (const [key, { name, node, podUid }] of this.#reported) {
       if (reports.has(key) && this.#pods.get(node)?.uid === podUid) continue;

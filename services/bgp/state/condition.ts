@@ -24,6 +24,8 @@ export interface Conclusion {
   readonly finalizer: boolean;
   readonly wasReady: boolean;
   readonly pendingTimes: PendingTimes;
+  /** The routers whose sessions are read afresh. */
+  readonly inquired?: readonly string[];
   /** Another config counts. */
   readonly follows?: true;
   /** For the status of a routing with `networkRef`. */
