@@ -7,6 +7,7 @@ import { createInPool, poolsWorld } from '../worlds/pools.ts';
 import { begin, keepStatus, wayWorld } from '../worlds/ways.ts';
 import type { World } from '../worlds/world.ts';
 import { askAll } from './all-commands.ts';
+import { ask as askLine } from './direct/ask.ts';
 import { logOf } from './stage.ts';
 
 let world: World;
@@ -65,6 +66,16 @@ describe('the end of pools', () => {
       assert.equal(await failsOver(), true);
     });
   }
+
+  it('is not made up by a restart in shadow mode, where pools has written nothing', async () => {
+    await handBack();
+    await changeTo(wayOf('pools', 'shadow'));
+    await changeTo(wayOf('pools', 'shadow'));
+    const { out } = await askLine(['status'], { log: logOf(world.events), nowMs: world.nowMs });
+    assert.match(out, /10\.0\.1\.2/);
+    assert.doesNotMatch(out, /hand-back/);
+    assert.equal(await failsOver(), true);
+  });
 
   it('is mended by a late hand-back', async () => {
     await changeTo(wayOf('never'));

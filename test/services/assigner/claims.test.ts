@@ -5,7 +5,7 @@ import type { Fact } from '../../../core/events/fact.ts';
 import { addressesOfRange } from '../../../services/assigner/claims/report.ts';
 import { Claims } from '../../../services/assigner/claims/state.ts';
 import { assigner } from '../../../services/assigner/service.ts';
-import { node, seen, where } from '../../facts.ts';
+import { egressIP, node, seen, where } from '../../facts.ts';
 import { withCapacity } from './capacity.ts';
 import { ClaimBench, HOUR } from './claims-bench.ts';
 
@@ -34,6 +34,15 @@ describe('a claim', () => {
         '10.0.0.5-10.0.0.7 ',
       ],
     );
+  });
+
+  it('gets none beside an EgressIP that selects its namespace by a key alone', () => {
+    const requirement = { key: 'kubernetes.io/metadata.name', operator: 'Exists', values: [] };
+    const namespaceSelector = { matchLabels: {}, matchExpressions: [requirement] };
+    const site = new ClaimBench().see(egressIP('all', ['10.0.0.3'], { namespaceSelector }));
+    assert.deepEqual([...site.range(THREE).claim(WEB).egressIPs.keys()], ['all']);
+    site.drop('EgressIP', 'all');
+    assert.equal(site.state(WEB), 'Assigned 10.0.0.100');
   });
 
   it('gets one address of each group, also of a /64', () => {

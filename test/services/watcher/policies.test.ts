@@ -57,6 +57,18 @@ describe('the watcher', () => {
     ]);
   });
 
+  it('takes a deletion for a drain only where a cordon is one', () => {
+    const { metadata, ...rest } = nodeWith({});
+    const held = { ...rest, metadata: { ...metadata, deletionTimestamp: '2026-01-05T10:00:00Z' } };
+    const reasons = [['cordon'], [MAINTENANCE], []].map((drainOn) => {
+      const bench = watching(drainOn);
+      bench.observe(put(NODES, held as KubeObject));
+      const fact = bench.log.get('node/a');
+      return fact?.kind === 'NodeObserved' ? (fact.node.drainReason ?? '') : assert.fail();
+    });
+    assert.deepEqual(reasons, ['deletion', '', '']);
+  });
+
   it('reports the drain annotation in any case', () => {
     const bench = watching(['cordon']);
     const annotations = { 'sluice.dev/drain': 'true' };
