@@ -1,11 +1,13 @@
 /** From the silence of a node to the last moved status, beside the built-in controller. */
 import assert from 'node:assert/strict';
+import type { ChildProcess } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EGRESS_ASSIGNABLE } from '../../core/annotations.ts';
 import type { Beside } from '../../core/ways.ts';
 import { assignable, Site } from '../servers/cluster/beside-site.ts';
 import { count } from '../e2e/settings.ts';
-import { median, range } from './measure.ts';
+import { addRouters, untilProbed, watchersOf } from './idle-routers.ts';
+import { costOf, median, range } from './measure.ts';
 import type { Row } from './row.ts';
 
 /** The phase of the probes adds up to a second to each round, so a median needs several. */
@@ -13,6 +15,7 @@ const ROUNDS = Math.max(5, count('ROUNDS', 5, 1, 99));
 const EGRESS_IPS = 12;
 const MANY = 500;
 const MANY_ROUNDS = 3;
+const ROUTERS: number = 500;
 /** Longer than the built-in controller's period for retries, and for its Lease. */
 const REST_MS = 35_000;
 /** The built-in controller probes so often. */
@@ -32,6 +35,18 @@ export async function benchBeside(way: Beside): Promise<readonly Row[]> {
   return [...few, ...(await withSite(way, names, (site) => measureMany(site, way, names)))];
 }
 
+/** Assist has the same limits while the watcher also probes many routers. */
+export const benchBesideRouters = (): Promise<readonly Row[]> =>
+  withSite(
+    'assist',
+    workers,
+    async (site) => {
+      await request(site, 'assist', EGRESS_IPS);
+      return measure(site, 'assist', `beside ${ROUTERS} routers`);
+    },
+    { routers: ROUTERS },
+  );
+
 /** Pools has the same limits with the webhook, also while both its replicas hang. */
 export async function benchBesideWebhook(): Promise<readonly Row[]> {
   const measureFew = async (site: Site): Promise<readonly Row[]> => {
@@ -41,14 +56,14 @@ export async function benchBesideWebhook(): Promise<readonly Row[]> {
     const failovers = await failInTurn(site, 'pools', workers, ROUNDS);
     return [...working, ...rowsOfFew('hanging webhook', failovers)];
   };
-  const few = await withSite('pools', workers, measureFew, true);
+  const few = await withSite('pools', workers, measureFew, { hasWebhook: true });
   const names = [...workers, 'worker-7', 'worker-8'];
   const measureHanging = async (site: Site): Promise<readonly Row[]> => {
     await requestMany(site, 'pools', names);
     hangWebhook(site);
     return rowsOfMany('hanging webhook', await failInTurn(site, 'pools', names, MANY_ROUNDS));
   };
-  return [...few, ...(await withSite('pools', names, measureHanging, true))];
+  return [...few, ...(await withSite('pools', names, measureHanging, { hasWebhook: true }))];
 }
 
 function hangWebhook({ chart }: Site): void {
@@ -56,11 +71,16 @@ function hangWebhook({ chart }: Site): void {
   chart.webhook.hang();
 }
 
+interface Extras {
+  readonly hasWebhook?: boolean;
+  readonly routers?: number;
+}
+
 async function withSite(
   way: Beside,
   names: readonly string[],
   work: (site: Site) => Promise<readonly Row[]>,
-  hasWebhook: boolean = false,
+  { hasWebhook = false, routers = 0 }: Extras = {},
 ): Promise<readonly Row[]> {
   // With pools, the built-in controller would choose only the first two.
   const labelsOf = (index: number): Readonly<Record<string, string>> =>
@@ -69,15 +89,19 @@ async function withSite(
     way,
     nodes: Object.fromEntries(names.map((name, index) => [name, labelsOf(index)])),
     builtInProbes: true,
-    values: { 'nats.replicas': 3 },
+    values: { 'nats.replicas': 3, 'bgp.enabled': routers > 0 },
     allReplicas: true,
     hasWebhook,
   });
+  let agents: ChildProcess | undefined;
   try {
+    if (routers > 0) agents = await addRouters(site, routers);
     await site.install();
+    if (routers > 0) await untilProbed(site, routers);
     await site.untilAtRest(3_000);
     return await work(site);
   } finally {
+    agents?.stdin?.end();
     await site.stop();
   }
 }
@@ -161,10 +185,16 @@ async function measure(site: Site, way: Beside, what: string): Promise<readonly 
   console.log(`${way}: ${REST_MS / 1000} s at rest`);
   await site.untilAtRest(2 * PERIOD_MS);
   const { length } = site.writes;
+  const cpuMs = (): readonly number[] =>
+    watchersOf(site).map(({ child }) => costOf(child.pid).cpuMs);
+  const beforeMs = cpuMs();
   await sleep(REST_MS);
+  const usedMs = Math.max(...cpuMs().map((ms, index) => ms - (beforeMs[index] ?? 0)));
+  const millicores = (1_000 * usedMs) / REST_MS;
   return [
     ...rowsOfFew(what, failovers),
     { name: `${what}: writes at rest`, value: site.writes.length - length, unit: '', limit: 0 },
+    { name: `${what}: CPU of a watcher at rest`, value: millicores, unit: 'millicores' },
   ];
 }
 

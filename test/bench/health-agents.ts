@@ -61,8 +61,9 @@ function answerOn(stream: number): Buffer {
   return Buffer.concat(parts);
 }
 
+const [host = '0.0.0.0', port = '0'] = process.argv.slice(2);
 const server = createServer({ noDelay: true }, serve);
-server.listen({ host: '0.0.0.0', port: 0, backlog: 8192 }, () =>
+server.listen({ host, port: Number(port), backlog: 8192 }, () =>
   console.log(String((server.address() as AddressInfo).port)),
 );
 process.stdin.resume().on('end', () => process.exit(0));

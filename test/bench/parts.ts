@@ -3,7 +3,7 @@ import { clusterParts } from '../e2e/bench.ts';
 import { benchArchive } from './archive.ts';
 import { benchAssigner } from './assigner.ts';
 import { benchAws } from './aws.ts';
-import { benchBeside, benchBesideWebhook } from './beside.ts';
+import { benchBeside, benchBesideRouters, benchBesideWebhook } from './beside.ts';
 import { benchClaims } from './claims.ts';
 import { benchCloud } from './clouds.ts';
 import { benchBrokenWrites, benchSlowWrites } from './broken-writes.ts';
@@ -64,6 +64,7 @@ export const parts: Readonly<Record<string, Part>> = {
   routers: computing(benchRouters),
   'beside-assist': () => benchBeside('assist'),
   'beside-pools': () => benchBeside('pools'),
+  'beside-routers': benchBesideRouters,
   sites: benchSites,
   'webhook-replica': benchWebhook,
   'webhook-failover': benchBesideWebhook,

@@ -63,9 +63,14 @@ async function measure(prober: Prober, ports: Ports): Promise<readonly Row[]> {
   ];
 }
 
-export async function startAgents(): Promise<{ child: ChildProcess; port: number }> {
+/** `address` is a host and a port; without it, the agents choose a port on all addresses. */
+export async function startAgents(
+  ...address: string[]
+): Promise<{ child: ChildProcess; port: number }> {
   const script = `${import.meta.dirname}/health-agents.ts`;
-  const child = spawn(process.execPath, [script], { stdio: ['pipe', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, [script, ...address], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
   const [line] = (await once(child.stdout, 'data')) as [Buffer];
   return { child, port: Number(line) };
 }
