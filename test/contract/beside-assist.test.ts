@@ -83,6 +83,27 @@ describe('Sluice that assists the built-in controller', function () {
     await assertNoMove(site, () => untilUnlabelled());
   });
 
+  it('gives a waiting address to a rebooted node only when that node answers', async () => {
+    const addresses = workers.map((_, index) => `10.0.3.${index + 1}`);
+    await site.request('everywhere', addresses);
+    await site.untilPlaced();
+    site.port('n1').silence();
+    await untilUnlabelled('n1');
+    await site.until('n1 has no address', () => site.addressesOn('n1').length === 0);
+    const { length } = site.moves;
+    for (const isReady of [false, true]) {
+      await site.setReady('n1', isReady);
+      await site.untilAtRest(3_000);
+    }
+    const arrivals = site.moves.slice(length).filter(({ to }) => to === 'n1');
+    assert.deepEqual(arrivals, []);
+    site.port('n1').revive();
+    await site.untilPlaced();
+    await untilUnlabelled();
+    await site.api.delete(`${egressIPs}/everywhere`);
+    await site.until('it is gone', () => !site.egressIPs.objects.has('everywhere'));
+  });
+
   it('survives an upgrade of the platform, and then two dead nodes', async () => {
     await assertCalmStart(site, () => upgradePlatform(site));
     await assertFailover(site, 'n2', 'n3');
