@@ -15,7 +15,7 @@ const egressIP = (name: string, podSelector: object) => ({
 
 describe('a rename that also changes a selector', () => {
   let folder = '';
-  before(() => void (folder = temporaryFolder('rename')));
+  before(() => void (folder = temporaryFolder()));
   after(() => removeFolder(folder));
 
   function save(name: string, ...items: readonly object[]): string {
