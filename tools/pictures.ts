@@ -34,7 +34,7 @@ async function play({ cluster }: Site): Promise<string> {
 async function photograph(browser: Browser, url: string, past: string): Promise<void> {
   for (const [name, hash, colorScheme, last] of [
     ['map', '', 'light', '.moved'],
-    ['timeline', past, 'dark', '.answer'],
+    ['timeline', past, 'dark', '.said.bad'],
     ['what-if', '#lose=zone/rack-a', 'light', '.planned'],
   ] as const) {
     const viewport = { width: 1536, height: 1000 };

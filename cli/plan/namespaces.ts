@@ -1,19 +1,16 @@
-/** What a plan means for namespaces, as text and as JSON. */
+/** What a plan means for namespaces, as blocks and as JSON. */
 import type { NamespacePlan } from '../../analysis/plan.ts';
 import { list } from '../../core/sentences.ts';
-import { table } from '../shared/table.ts';
+import { type Block, GAP, row, tableBlocks } from '../shared/blocks.ts';
 
 const verbs = { gain: 'gain', lose: 'lose', 'other pods': 'other pods use' } as const;
 
-export function namespaceText({ changes }: NamespacePlan): string {
-  const rows = changes.map(({ namespaces, what, addresses, egressIP }) => [
-    list(namespaces, 5),
-    verbs[what],
-    list(addresses),
-    egressIP,
-  ]);
+export function namespaceBlocks({ changes }: NamespacePlan): readonly Block[] {
+  const rows = changes.map(({ namespaces, what, addresses, egressIP }) =>
+    row([list(namespaces, 5), verbs[what], list(addresses), egressIP]),
+  );
   const heads = ['NAMESPACES', 'WHAT', 'ADDRESSES', 'EGRESSIP'];
-  return rows.length === 0 ? '' : `\n${table(heads, rows)}`;
+  return rows.length === 0 ? [] : [GAP, ...tableBlocks({ title: 'Namespaces', heads, rows })];
 }
 
 export const namespaceFields = ({ changes, warnings, deselected }: NamespacePlan): object => ({

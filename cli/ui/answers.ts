@@ -2,12 +2,14 @@
 import { history } from '../history/history.ts';
 import { targetOf } from '../history/target.ts';
 import { plan } from '../plan/plan.ts';
+import { type Block, plainText, sentence, textOfBlocks } from '../shared/blocks.ts';
+import type { Readable } from '../shared/read.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { why } from '../why/why.ts';
 import type { Live } from './live.ts';
-import { findNamespaces } from './namespaces.ts';
 import { timeOf } from './query.ts';
 import { viewAt } from './replay.ts';
+import { findNamespaces, search } from './search.ts';
 import { adviceOf, headroomOf } from './status.ts';
 import { bandOf, MOST_EVENTS, timelineOf } from './timeline.ts';
 
@@ -22,30 +24,37 @@ export const answers: Readonly<Record<string, Answer>> = {
   '/api/timeline': async (live, query) => JSON.stringify(timelineOf(live, query)),
   '/api/band': async (live, query) => JSON.stringify(bandOf(live, query)),
   '/api/headroom': async (live, query) => JSON.stringify(headroomOf(live, timeOf(query, 'at'))),
-  '/api/advice': async (live, query) =>
-    JSON.stringify(adviceOf(live, timeOf(query, 'at'), query.getAll('about'))),
-  '/api/why': (live, query, signal) =>
-    printed(live, query, signal, (log, terminal) => {
-      const [target, address] = [query.get('target') ?? '', query.get('address') ?? undefined];
-      const ask = { target, address, output: 'json', all: false } as const;
-      return why(log, { ...ask, settings: live.settings }, terminal);
-    }),
-  '/api/namespaces': async (live, query, signal) => {
-    const log = live.copy.at(timeOf(query, 'at') ?? Infinity);
-    return JSON.stringify(await findNamespaces(log, query.get('text') ?? '', signal));
+  '/api/advice': async (live, query) => {
+    const entries = adviceOf(live, timeOf(query, 'at'), query.getAll('about'));
+    const texts = entries.map(([key, blocks]) => [key, textOfBlocks(blocks).trim()]);
+    return JSON.stringify(Object.fromEntries(query.has('blocks') ? entries : texts));
   },
-  '/api/plan': (live, query, signal) =>
-    printed(live, query, signal, (log, terminal) => {
-      const [lose, deleted] = [query.getAll('lose'), query.getAll('delete')];
-      const words = (name: string): readonly string[] =>
-        query.getAll(name).flatMap((text) => text.split(' '));
-      const changes = { lose, delete: deleted, label: words('label'), unlabel: words('unlabel') };
-      const ask = { ...changes, files: [], output: 'json', settings: live.settings } as const;
-      return plan(log, ask, terminal);
-    }),
+  '/api/why': async (live, query, signal) => {
+    const [target, address] = [query.get('target') ?? '', query.get('address') ?? undefined];
+    const ask = { target, address, all: query.has('all'), settings: live.settings };
+    const run = (output: 'text' | 'json'): Promise<Printed> =>
+      printed(live, query, signal, (log, terminal) => why(log, { ...ask, output }, terminal));
+    if (query.has('blocks')) return JSON.stringify({ blocks: (await run('text')).blocks });
+    const { text } = await run('json');
+    return query.has('sentences') ? withFields(text, sentencesOf(await run('text'))) : text;
+  },
+  '/api/namespaces': async (live, query, signal) =>
+    JSON.stringify(await findNamespaces(logAt(live, query), query.get('text') ?? '', signal)),
+  '/api/search': async (live, query, signal) =>
+    JSON.stringify(await search(logAt(live, query), query.get('text') ?? '', signal)),
+  '/api/plan': async (live, query, signal) => {
+    const [lose, deleted] = [query.getAll('lose'), query.getAll('delete')];
+    const words = (name: string): readonly string[] =>
+      query.getAll(name).flatMap((text) => text.split(' '));
+    const changes = { lose, delete: deleted, label: words('label'), unlabel: words('unlabel') };
+    const ask = { ...changes, files: [], output: 'json', settings: live.settings } as const;
+    const found = await printed(live, query, signal, (log, terminal) => plan(log, ask, terminal));
+    if (query.has('blocks')) return withFields(found.text, { blocks: found.blocks });
+    return query.has('sentences') ? withFields(found.text, sentencesOf(found)) : found.text;
+  },
   '/api/history': async (live, query, signal) => {
     const target = targetOf(query.get('object') ?? '');
-    const text = await printed(live, query, signal, (log, terminal) => {
+    const { text } = await printed(live, query, signal, (log, terminal) => {
       const ask = { target, sinceMs: undefined, atMs: undefined, output: 'json' } as const;
       return history(log, { ...ask, settings: live.settings }, terminal);
     });
@@ -55,22 +64,49 @@ export const answers: Readonly<Record<string, Answer>> = {
   },
 };
 
+/** The present has all events, also those of a component whose clock is ahead. */
+const logAt = ({ copy }: Live, query: URLSearchParams): Readable =>
+  copy.at(timeOf(query, 'at') ?? Infinity);
+
+interface Printed {
+  readonly text: string;
+  /** They begin with the doubts about the components, as the output of the command does. */
+  readonly blocks: readonly Block[];
+}
+
 /** What a command prints about the log as it was at the time `at`; default: now. */
 async function printed(
   live: Live,
   query: URLSearchParams,
   signal: AbortSignal,
-  run: (log: ReturnType<Live['copy']['at']>, terminal: Terminal) => Promise<number>,
-): Promise<string> {
+  run: (log: Readable, terminal: Terminal) => Promise<number>,
+): Promise<Printed> {
   const atMs = timeOf(query, 'at');
   const written: string[] = [];
   const out = (text: string): void => void written.push(text);
   const nowMs = (): number => atMs ?? live.nowMs;
   const none = { colours: false, screen: false, env: {}, err: () => {} };
-  const known = { ...(atMs === undefined && live.doubts), wantsSentences: query.has('sentences') };
-  // The present has all events, also those of a component whose clock is ahead.
-  await run(live.copy.at(atMs ?? Infinity), { ...none, ...known, out, nowMs, signal });
-  return written.join('');
+  const { warnings, unconfirmed, note } = live.componentsAt(atMs);
+  const blocks: Block[] = warnings
+    .filter((warning) => warning !== note)
+    .map((warning) => sentence(`WARNING  ${warning}`, 'warning'));
+  const draw = (more: readonly Block[]): void => more.forEach((block) => blocks.push(block));
+  await run(logAt(live, query), { ...none, warnings, unconfirmed, out, draw, nowMs, signal });
+  return { text: written.join(''), blocks };
+}
+
+function sentencesOf({ blocks }: Printed): { readonly sentences: readonly string[] } {
+  const texts = blocks.flatMap((block) =>
+    block.kind === 'sentence' ? plainText(block.parts) : [],
+  );
+  return { sentences: texts.filter((text) => !text.startsWith('WARNING')) };
+}
+
+/** Adds the fields to a record, or to each record of a list. */
+function withFields(json: string, fields: object): string {
+  const value = JSON.parse(json) as object;
+  const extended = (record: object): object => ({ ...record, ...fields });
+  return JSON.stringify(Array.isArray(value) ? value.map(extended) : extended(value));
 }
 
 /** The decisions that took addresses from a node get the room that its own events leave. */

@@ -43,7 +43,9 @@ export function refusalOf(
   const site = headers['sec-fetch-site'] ?? 'none';
   const isLink =
     headers['sec-fetch-mode'] === 'navigate' && headers['sec-fetch-dest'] === 'document';
-  if (site !== 'none' && site !== 'same-origin' && !isLink)
+  // For a WebSocket, only the origin shows which site asks.
+  const isForeign = headers.upgrade !== undefined && (headers.origin ?? url.origin) !== url.origin;
+  if (isForeign || (site !== 'none' && site !== 'same-origin' && !isLink))
     return { status: 403, why: 'other sites may not read this' };
   const { token = '' } = access;
   const [, bearer] = /^Bearer (.+)$/.exec(headers.authorization ?? '') ?? [];

@@ -1,11 +1,11 @@
 /** Plays the log forward from a time in the past. */
 import { sleep } from '../../adapters/clock.ts';
-import type { Live } from './live.ts';
-import { View } from './view.ts';
+import { componentsUpdate, type Live } from './live.ts';
+import { NO_CHANGES, View } from './view.ts';
 import type { Update } from './wire.ts';
 
 const STEP_MS = 100;
-/** When nothing happens for longer than this, playing goes on with the next event. */
+/** Playing skips a longer time in which nothing is wrong and nothing happens. */
 const QUIET_MS = 1_500;
 
 /** Everything at that time. A time that has not come yet gets the present. */
@@ -13,13 +13,21 @@ export function viewAt(live: Live, atMs: number): Update {
   const { copy, settings, nowMs } = live;
   // The clock of a component may be ahead.
   if (atMs > Math.max(nowMs, copy.events.at(-1)?.atMs ?? 0)) return live.all;
-  return pastOf(live, new View(settings, copy.until(atMs), atMs), atMs);
+  return pastOf(live, new View(settings, copy.until(atMs), atMs, live.componentsAt(atMs)), atMs);
 }
 
-const pastOf = ({ completeSinceMs }: Live, view: View, atMs: number): Update => ({
+const pastOf = (live: Live, view: View, atMs: number): Update => ({
   ...view.all(atMs, false),
-  ...(Number.isFinite(completeSinceMs) && { beginsMs: completeSinceMs }),
+  components: componentsUpdate(live.componentsAt(atMs)),
+  ...(Number.isFinite(live.completeSinceMs) && { beginsMs: live.completeSinceMs }),
 });
+
+/** Whether the band is red at that time, or the list of problems has more than warnings. */
+function hasTrouble({ timeline, completeSinceMs }: Live, { verdict }: View, atMs: number): boolean {
+  const last = timeline.moments.findLast(({ stored }) => stored.atMs <= atMs);
+  if (last !== undefined && last.unassigned + last.nodesDown + last.sessionsDown > 0) return true;
+  return atMs >= completeSinceMs && !verdict.fine && !verdict.unasked;
+}
 
 /**
  * Everything at `fromMs`, then what changes, `speed` times as fast as it happened, until the
@@ -32,29 +40,29 @@ export async function* replay(
   signal: AbortSignal,
 ): AsyncGenerator<Update> {
   const past = live.copy.until(fromMs);
-  const view = new View(live.settings, past, fromMs);
+  let known = live.componentsAt(fromMs);
+  const view = new View(live.settings, past, fromMs, known);
   yield pastOf(live, view, fromMs);
   let next = past.length;
   for (let atMs = fromMs; !signal.aborted; ) {
     await sleep(STEP_MS, signal);
     const { copy, nowMs } = live;
     const { events } = copy;
-    const nextMs = events[next]?.atMs ?? nowMs;
-    const isQuiet = nextMs - atMs > QUIET_MS * speed;
+    const nextMs = Math.min(events[next]?.atMs ?? nowMs, live.nextDoubtMs(atMs));
+    const isQuiet = nextMs - atMs > QUIET_MS * speed && !hasTrouble(live, view, atMs);
     const thenMs = isQuiet ? nextMs - (QUIET_MS * speed) / 3 : atMs + STEP_MS * speed;
     atMs = Math.min(thenMs, nowMs);
     for (; next < events.length && (events[next]?.atMs ?? 0) <= atMs; next++) {
       const event = events[next];
       if (event !== undefined) view.add(event);
     }
-    const nothing = { nodes: [], egressIPs: [], goneNodes: [], goneEgressIPs: [] };
-    yield view.changes(atMs, false) ?? {
-      atMs,
-      complete: false,
-      live: false,
-      idle: true,
-      ...nothing,
-    };
+    const before = known;
+    known = live.componentsAt(atMs);
+    view.health = known;
+    const update = view.changes(atMs, false);
+    const empty = { atMs, complete: false, live: false, ...NO_CHANGES };
+    if (known === before) yield update ?? { ...empty, idle: true };
+    else yield { ...(update ?? empty), components: componentsUpdate(known) };
     if (atMs === nowMs) return;
   }
 }

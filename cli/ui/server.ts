@@ -1,12 +1,14 @@
-/** The HTTP server of `sluice ui`: the page, JSON, and server-sent events. It only reads. */
+/** The HTTP server of `sluice ui`: the page, JSON, and streams of updates. It only reads. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { Duplex, Writable } from 'node:stream';
 import { exit, Failure } from '../shared/failure.ts';
 import { answers } from './answers.ts';
 import { type Access, cookieFor, refusalOf, securityHeaders } from './gate.ts';
 import type { Live } from './live.ts';
 import { timeOf } from './query.ts';
 import { replay } from './replay.ts';
-import type { Update } from './wire.ts';
+import { acceptSocket, closeSocket, textFrame } from './socket.ts';
+import type { Message, Update } from './wire.ts';
 
 export interface Page {
   readonly html: string;
@@ -20,6 +22,9 @@ const HEARTBEAT_MS = 3_000;
 const MOST_UNREAD = 64 * 1024 * 1024;
 const MOST_SPEED = 3_600;
 
+const urlOf = ({ headers, url = '/' }: IncomingMessage): URL | null =>
+  URL.parse(`http://${headers.host ?? ''}${url}`);
+
 export function serverOf(live: Live, page: Page, access: Access, signal: AbortSignal): Server {
   const files: Readonly<Record<string, readonly [type: string, text: string]>> = {
     '/': ['text/html', page.html],
@@ -27,7 +32,7 @@ export function serverOf(live: Live, page: Page, access: Access, signal: AbortSi
     '/page.css': ['text/css', page.style],
   };
   const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    const url = URL.parse(`http://${request.headers.host ?? ''}${request.url ?? '/'}`);
+    const url = urlOf(request);
     if (url === null) return refuse(response, 400, 'invalid request');
     const refusal = refusalOf(request, url, access);
     // A person reads the refusal of the page itself.
@@ -44,20 +49,35 @@ export function serverOf(live: Live, page: Page, access: Access, signal: AbortSi
     if (pathname === '/favicon.ico') return void response.writeHead(204).end();
     const file = Object.hasOwn(files, pathname) ? files[pathname] : undefined;
     if (file !== undefined) return send(response, 200, ...file);
-    if (pathname === '/api/live') return stream(live, searchParams, response, signal);
+    if (pathname === '/api/live')
+      return stream(live, playOf(searchParams), eventSink(response, searchParams), signal);
     const question = Object.hasOwn(answers, pathname) ? answers[pathname] : undefined;
     if (question === undefined) return refuse(response, 404, 'not found');
     const before = process.cpuUsage();
     const text = await question(live, searchParams, signal).finally(() => {
       // The page spaces its questions by what they cost.
       const { user, system } = process.cpuUsage(before);
+      response.setHeader('Sluice-Now', live.nowMs);
       response.setHeader('Server-Timing', `cpu;dur=${Math.ceil((user + system) / 1_000)}`);
     });
     send(response, 200, 'application/json', text);
   };
-  return createServer((request, response) => {
+  const upgrade = async (request: IncomingMessage, socket: Duplex): Promise<void> => {
+    const url = urlOf(request);
+    const status = url?.pathname === '/api/live' ? refusalOf(request, url, access)?.status : 404;
+    if (url === null || status !== undefined)
+      return void socket.end(`HTTP/1.1 ${status} Refused\r\n\r\n`, () => socket.destroy());
+    const play = playOf(url.searchParams);
+    acceptSocket(request, socket);
+    return stream(live, play, socketSink(socket, live), signal);
+  };
+  const server = createServer((request, response) => {
     for (const [name, value] of Object.entries(securityHeaders)) response.setHeader(name, value);
     answer(request, response).catch((error: unknown) => fail(response, error));
+  });
+  return server.on('upgrade', (request, socket) => {
+    socket.on('error', () => socket.destroy());
+    upgrade(request, socket).catch(() => socket.destroy());
   });
 }
 
@@ -82,44 +102,61 @@ function fail(response: ServerResponse, error: unknown): void {
   refuse(response, status, error instanceof Failure ? message : `sluice ui has a bug: ${message}`);
 }
 
-/** The present and what changes, or with `from` the past, played forward. */
-function stream(
-  live: Live,
-  query: URLSearchParams,
-  response: ServerResponse,
-  signal: AbortSignal,
-): void {
-  const fromMs = timeOf(query, 'from');
-  const speed = Math.min(Math.max(Number(query.get('speed') ?? 1) || 1, 0.1), MOST_SPEED);
+/** Where a stream of updates goes. */
+interface Sink {
+  readonly to: Writable;
+  readonly format: (event: Message['event'], update?: Update) => string | Buffer;
+  readonly close: () => void;
+}
+
+/** Server-sent events, for programs. */
+function eventSink(response: ServerResponse, query: URLSearchParams): Sink {
   response.writeHead(200, { 'Content-Type': 'text/event-stream; charset=utf-8' });
-  const tell = (update: Update): void => {
-    if (response.writableLength > MOST_UNREAD) response.destroy();
-    else response.write(`data: ${JSON.stringify(update)}\n\n`);
+  const format: Sink['format'] = (event, update) => {
+    if (event === 'update') return `data: ${JSON.stringify(update)}\n\n`;
+    const isComment = event === 'heartbeat' && !query.has('heartbeat');
+    return isComment ? ':\n\n' : `event: ${event}\ndata: {}\n\n`;
   };
-  // An EventSource passes no comment on to its page.
-  const beat = query.has('heartbeat') ? 'event: heartbeat\ndata: {}\n\n' : ':\n\n';
-  const heartbeat = setInterval(() => response.write(beat), HEARTBEAT_MS);
+  return { to: response, format, close: () => response.end() };
+}
+
+const socketSink = (socket: Duplex, live: Live): Sink => ({
+  to: socket,
+  format: (event, update) => textFrame(JSON.stringify({ event, nowMs: live.nowMs, update })),
+  close: () => closeSocket(socket),
+});
+
+/** `fromMs` is undefined for the present. */
+const playOf = (query: URLSearchParams) => ({
+  fromMs: timeOf(query, 'from'),
+  speed: Math.min(Math.max(Number(query.get('speed') ?? 1) || 1, 0.1), MOST_SPEED),
+});
+
+/** The present and what changes, or the past, played forward. */
+async function stream(
+  live: Live,
+  { fromMs, speed }: ReturnType<typeof playOf>,
+  { to, format, close }: Sink,
+  signal: AbortSignal,
+): Promise<void> {
+  const tell = (event: Message['event'], update?: Update): void => {
+    if (to.writableLength > MOST_UNREAD) to.destroy();
+    else if (!to.writableEnded) to.write(format(event, update));
+  };
+  const heartbeat = setInterval(() => tell('heartbeat'), HEARTBEAT_MS);
   const closed = new AbortController();
-  const stop = fromMs === undefined ? live.listen(tell) : () => closed.abort();
+  const stop =
+    fromMs === undefined ? live.listen((update) => tell('update', update)) : () => closed.abort();
   const end = (): void => {
     signal.removeEventListener('abort', end);
     clearInterval(heartbeat);
     stop();
-    response.end();
+    close();
   };
-  response.on('close', end);
+  to.on('close', end);
   signal.addEventListener('abort', end, { once: true });
   if (fromMs === undefined) return;
-  const updates = replay(live, fromMs, speed, AbortSignal.any([signal, closed.signal]));
-  play(updates, tell, response).catch((error: unknown) => fail(response, error));
-}
-
-/** At the end it says so: the page continues with the present. */
-async function play(
-  updates: AsyncIterable<Update>,
-  tell: (update: Update) => void,
-  response: ServerResponse,
-): Promise<void> {
-  for await (const update of updates) tell(update);
-  response.end('event: present\ndata: {}\n\n');
+  for await (const update of replay(live, fromMs, speed, closed.signal)) tell('update', update);
+  tell('present');
+  end();
 }

@@ -24,12 +24,12 @@ export function timelineOf(live: Live, query: URLSearchParams): TimelineAnswer {
   return { ...bandBetween(live, fromMs, toMs), events, ...incidents };
 }
 
-/** The band that ends now. If `at` lies before it, the band has that time in its middle. */
+/** The band ends at `to`. By default it ends now, or has an earlier `at` in its middle. */
 export function bandOf(live: Live, query: URLSearchParams): BandAnswer {
   const { nowMs } = live;
   const lengthMs = timeOf(query, 'length') || HOUR_MS;
   const atMs = timeOf(query, 'at') ?? nowMs;
-  const toMs = atMs < nowMs - lengthMs ? atMs + lengthMs / 2 : nowMs;
+  const toMs = timeOf(query, 'to') ?? (atMs < nowMs - lengthMs ? atMs + lengthMs / 2 : nowMs);
   return bandBetween(live, toMs - lengthMs, toMs);
 }
 

@@ -6,6 +6,7 @@ import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import { DutyCycle } from '../../core/duty-cycle.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import { bgpReportOf, sessionTexts, summaryOf } from '../status/bgp.ts';
+import { UNASKED } from './doubts.ts';
 import { verdictFor } from './verdict.ts';
 import type { RoutingUpdate, Update, VerdictUpdate } from './wire.ts';
 
@@ -17,13 +18,25 @@ const BURST_MS: number = 1_000;
 
 const CHECKING = { fine: false, headline: 'checking the latest changes' } as const;
 
-const NO_CHANGES: MapChanges = { nodes: [], egressIPs: [], goneNodes: [], goneEgressIPs: [] };
+export const NO_CHANGES: MapChanges = {
+  nodes: [],
+  egressIPs: [],
+  goneNodes: [],
+  goneEgressIPs: [],
+};
 
 const unprobed = (found: VerdictUpdate, headline: string): VerdictUpdate => ({
   ...found,
   fine: false,
   unprobed: true,
   headline,
+});
+
+const unasked = (found: VerdictUpdate): VerdictUpdate => ({
+  ...found,
+  fine: false,
+  unasked: true,
+  headline: ['not confirmed', found.headline || 'the log shows no problem'].join(': '),
 });
 
 function routingOf(snapshot: Snapshot): RoutingUpdate | null {
@@ -81,6 +94,11 @@ export class View {
     this.#health = health;
   }
 
+  /** As of the last call of `changes`. */
+  get verdict(): VerdictUpdate {
+    return this.#verdict;
+  }
+
   /** Why results of probes are ignored, or ''. */
   get isolation(): string {
     return isolationOf(this.#snapshot);
@@ -126,13 +144,15 @@ export class View {
   #judge(atMs: number, isChanged: boolean): VerdictUpdate {
     const startMs = performance.now();
     const last = this.#verdict;
-    const isDoubted = isChanged || this.#health.all?.some(({ warning }) => warning !== undefined);
+    const isWarned = this.#health.all?.some(({ warning }) => warning !== undefined);
+    const isDoubted = isChanged || isWarned || this.#health === UNASKED;
     if (this.#judging.waitMs(startMs) > 0) {
       if (!isDoubted && !(last.fine && this.#health.unconfirmed)) return last;
       return { ...last, ...(last.fine && CHECKING), stale: true };
     }
     const problems = problemsOf(this.#snapshot, atMs, this.#health);
-    const found = verdictFor(problems, atMs);
+    const judged = verdictFor(problems, atMs);
+    const found = judged.fine && this.#health === UNASKED ? unasked(judged) : judged;
     const verdict =
       found.fine && !this.#snapshot.knows('probes')
         ? unprobed(found, unprobedVerdict(problems))

@@ -1,11 +1,20 @@
 /** What the server and the page tell each other; programs read it too (docs/guide/ui.md). */
 import type { MapAddress, MapChanges, MapEgressIP, MapNode } from '../../analysis/map.ts';
 import type { Problem, ProblemRecord } from '../../analysis/problems.ts';
+import type { Block, Part, Row, Sentence, Table } from '../shared/block-types.ts';
 import type { IncidentRecord } from '../shared/incidents/text.ts';
 import type { BgpReport } from '../status/bgp.ts';
 import type { SummaryLine } from '../status/report.ts';
 
-export type { MapAddress, MapEgressIP, MapNode, ProblemRecord };
+export type { Block, MapAddress, MapEgressIP, MapNode, Part, ProblemRecord, Row, Sentence, Table };
+
+/** What the page gets on its WebSocket. `present`: the past was played to its end. */
+export interface Message {
+  readonly event: 'update' | 'heartbeat' | 'present';
+  /** The server's clock. */
+  readonly nowMs: number;
+  readonly update?: Update;
+}
 
 /** The state at `atMs`, or what has changed since the last update. All times are since 1970. */
 export interface Update extends Pick<MapChanges, 'goneNodes' | 'goneEgressIPs'> {
@@ -25,7 +34,7 @@ export interface Update extends Pick<MapChanges, 'goneNodes' | 'goneEgressIPs'> 
   readonly routing?: RoutingUpdate | null;
   /** Why results of probes are ignored; absent = they count. */
   readonly isolated?: string;
-  /** Absent = unchanged, or in the past. */
+  /** Absent = unchanged. */
   readonly components?: ComponentsUpdate;
   /** Absent = unchanged. */
   readonly verdict?: VerdictUpdate;
@@ -41,8 +50,21 @@ export interface RoutingUpdate extends BgpReport {
 /** A line of `sluice status`. */
 export type StatusLine = SummaryLine;
 
-/** What `sluice why` advises for each address, by `egressip/NAME/ADDRESS`. */
-export type AdviceAnswer = Readonly<Record<string, string>>;
+/** An object that the search has found. `on` is its place on the map. */
+export interface Found {
+  readonly on: string;
+  readonly title: string;
+  readonly detail: string;
+}
+
+export interface SearchAnswer {
+  /** The best one is first. */
+  readonly found: readonly Found[];
+  /** How many the limit has left out. */
+  readonly more: number;
+  /** What could not be searched. */
+  readonly note?: string;
+}
 
 export interface VerdictUpdate {
   /** It was made before the latest changes; the next one follows. */
@@ -53,6 +75,8 @@ export interface VerdictUpdate {
   readonly headline: string;
   /** No problem was found, but no node was probed. */
   readonly unprobed?: true;
+  /** No problem was found, but it is unknown whether the components ran at this time. */
+  readonly unasked?: true;
   /** The own list of some node differs from the statuses. */
   readonly differs?: boolean;
   /** How many need attention; `problems` has the first thousand. */
@@ -109,6 +133,8 @@ export interface TimelineEvent {
 export interface MapIncident extends IncidentRecord {
   /** When its cause has struck last: it can join an incident that began long before. */
   readonly lastStart: string;
+  /** What that last strike has done by itself. Absent = it is the only one. */
+  readonly lastSummary?: string;
   /** How many entries the limit has left out. */
   readonly moreAddresses: number;
   readonly moreSessions: number;

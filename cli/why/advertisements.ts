@@ -2,11 +2,18 @@
 import { type Chain, chainsOf, faultsOf, faultText } from '../../analysis/advertisements.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
 import { didYouMean } from '../../core/names.ts';
-import { printable } from '../../core/sentences.ts';
+import {
+  paragraphs,
+  remedyWords,
+  row,
+  sentence,
+  tableBlocks,
+  words,
+  writeBlocks,
+} from '../shared/blocks.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { type Readable, readLatest } from '../shared/read.ts';
-import { table } from '../shared/table.ts';
-import { type Terminal, writeJson, writeText } from '../shared/terminal.ts';
+import { type Terminal, writeJson } from '../shared/terminal.ts';
 import type { WhyAsk } from './question.ts';
 
 const NEXT_STEP = 'check that the neighbors accept the routes, and on a cloud its route tables';
@@ -31,10 +38,13 @@ export async function whyAdvertisements(
   if (output === 'json')
     writeJson(terminal, { kind: 'routeadvertisements', name, summary, links, advice }, 2);
   else {
-    const rows = links.map(({ link, state, detail }) => [link, state, detail]);
-    const details = table(['LINK', 'STATE', 'DETAIL'], rows);
-    const steps = advice.map((step) => `What to do: ${printable(step)}.\n`).join('');
-    writeText(terminal, `${printable(summary)}.\n\n${details}\n${steps}`);
+    const rows = links.map(({ link, state, detail }) => row([link, state, detail]));
+    const details = tableBlocks({ heads: ['LINK', 'STATE', 'DETAIL'], rows });
+    const steps = advice.map((step) =>
+      sentence(words`What to do: ${remedyWords(step)}.`, 'advice'),
+    );
+    const head = sentence(`${summary}.`, broken ? 'bad' : 'answer');
+    writeBlocks(terminal, paragraphs([head], details, steps));
   }
   return broken === undefined ? exit.fine : exit.notFine;
 }

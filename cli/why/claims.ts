@@ -15,22 +15,32 @@ import {
 import { claimKey, claimOfKey, egressIPNameOf, textOfClaimKey } from '../../core/events/claims.ts';
 import { didYouMean } from '../../core/names.ts';
 import { moment, printable } from '../../core/sentences.ts';
+import {
+  link,
+  paragraphs,
+  plainText,
+  remedyWords,
+  sentence,
+  words,
+  type Words,
+  writeBlocks,
+} from '../shared/blocks.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import { addressIn, type ObjectName } from '../shared/object-name.ts';
 import { requireListed } from '../shared/listed.ts';
 import { readSnapshot } from '../shared/read-snapshot.ts';
 import type { Readable } from '../shared/read.ts';
-import { type Terminal, writeJson, writeText } from '../shared/terminal.ts';
+import { type Terminal, writeJson } from '../shared/terminal.ts';
 import { conditionTable } from './bgp.ts';
 import { causesOf, MAX_CAUSES } from './causes.ts';
 import type { Listed, WhyAsk } from './question.ts';
-import { causesTable } from './text.ts';
+import { causeBlocks } from './text.ts';
 
 interface Subject {
   readonly title: string;
   readonly view: Readiness;
   /** Sentences for people, and the same as fields for programs. */
-  readonly details: readonly string[];
+  readonly details: readonly Words[];
   readonly fields: object;
 }
 
@@ -57,24 +67,29 @@ export async function whyClaim(
   const { reason, message, conditions } = view;
   const phase = ready ? 'Ready' : view.ready ? 'last reported as Ready' : `not Ready (${reason})`;
   const summary = `${title} is ${phase}${message && `: ${message}`}.`;
-  const sentences = [
-    ...details,
-    ...problems.map(
-      ({ cause, remedy }) => `Warning: ${cause}.${remedy ? ` To do: ${remedy}` : ''}`,
-    ),
-  ];
+  const warnings = problems.map(
+    ({ cause, remedy }) =>
+      words`Warning: ${cause}.${remedy ? words` To do: ${remedyWords(remedy)}` : ''}`,
+  );
   if (output === 'json') {
-    const verdict = { ready, reason, summary, details: sentences, conditions };
+    const verdict = {
+      ready,
+      reason,
+      summary,
+      details: [...details, ...warnings].map(plainText),
+      conditions,
+    };
     writeJson(terminal, { kind, ...fields, ...verdict, problems: problems.map(problemRecord) }, 2);
   } else {
     const decided = snapshot.latest('assigner', kind, target.name);
     const causes = decided && (await causesOf(log, decided, snapshot, MAX_CAUSES, terminal.signal));
-    const parts = [
-      [summary, ...sentences].map((line) => `${printable(line)}\n`).join(''),
-      conditions.length > 0 && conditionTable(conditions),
-      causes?.length && `Because of:\n${causesTable(causes, terminal.nowMs())}`,
+    const sentences = [
+      sentence(summary, ready ? 'answer' : 'bad'),
+      ...details.map((line) => sentence(line)),
+      ...warnings.map((line) => sentence(line, 'warning')),
     ];
-    writeText(terminal, parts.filter(Boolean).join('\n'));
+    const past = causeBlocks(causes ?? [], terminal.nowMs());
+    writeBlocks(terminal, paragraphs(sentences, conditionTable(conditions), past));
   }
   return ready ? exit.fine : exit.notFine;
 }
@@ -91,7 +106,9 @@ function claimNamed(snapshot: Snapshot, key: string): Subject {
     own.length === 0
       ? `It has no address of range ${range}. See: sluice ranges ${range}`
       : `From range ${range} it has ${places.join(', ')}.`,
-    ...(exists ? [`For the choice of nodes: sluice why ${egressIP}`] : []),
+    ...(exists
+      ? [words`For the choice of nodes: ${link(`sluice why ${egressIP}`, `egressip/${egressIP}`)}`]
+      : []),
   ];
   const fields = { namespace, name, range, egressIP, addresses };
   return { title: claimTitle(view), view, details, fields };

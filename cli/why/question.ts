@@ -44,7 +44,8 @@ export function questionsOf(listed: Listed, target: string, address?: string): r
     throw new Failure(exit.notFine, `there is no EgressIP "${name}".${hint} See: sluice status`);
   }
   if (address === undefined) return [{ egressIP: name, addresses }];
-  const text = addressIn(address) ?? address;
+  // A spec may list any text, also one that looks like another spelling of an address.
+  const text = addresses.includes(address) ? address : (addressIn(address) ?? address);
   if (addresses.includes(text)) return [{ egressIP: name, addresses: [text] }];
   const others = addresses.length === 0 ? 'it lists none' : `it lists ${addresses.join(', ')}`;
   const hint = didYouMean(text, addresses);

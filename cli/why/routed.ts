@@ -12,10 +12,11 @@ import {
 } from '../../analysis/routed.ts';
 import type { Snapshot } from '../../analysis/snapshot.ts';
 import type { Namespace } from '../../core/events/selection.ts';
-import { list, printable } from '../../core/sentences.ts';
+import { list } from '../../core/sentences.ts';
+import { type Block, indented, paragraphs, sentence, writeBlocks } from '../shared/blocks.ts';
 import { exit, Failure } from '../shared/failure.ts';
-import { type Terminal, writeJson, writeText } from '../shared/terminal.ts';
-import { closingOf, closingText, findingLine, paragraph } from './closing.ts';
+import { type Terminal, writeJson } from '../shared/terminal.ts';
+import { closingBlocks, closingOf, findingOf } from './closing.ts';
 import type { Pod } from './pod.ts';
 import type { WhyAsk } from './question.ts';
 
@@ -57,8 +58,9 @@ export function whyRoutedAddress(
     const records = all.map((routed) => ({ address, summary, routedNetwork: routed, ...closing }));
     writeJson(terminal, records, 2);
   } else {
-    const details = all.map((routed) => paragraph(routedLines(routed, ask.all))).join('');
-    writeText(terminal, `${printable(summary)}\n${details}${closingText(closing, ask.all)}`);
+    const details = all.map((routed) => routedBlocks(routed, ask.all));
+    const end = closingBlocks(closing, ask.all);
+    writeBlocks(terminal, paragraphs([sentence(summary, 'answer')], ...details, end));
   }
   if (!isFine) return exit.notFine;
   const isKnown = all.every((routed) => routed.routes !== undefined && routed.sessionsReported);
@@ -85,7 +87,7 @@ const forwardingTexts: Readonly<Record<Forwarding['state'], string>> = {
   Unknown: 'unknown; without it the cloud drops the traffic of pods there',
 };
 
-export function routedLines(routed: RoutedNetwork, all: boolean): readonly string[] {
+export function routedBlocks(routed: RoutedNetwork, all: boolean): readonly Block[] {
   const { name, topology, routings, advertisements, routes, forwarding } = routed;
   const named = (nodes: readonly string[]): string => list(nodes, all ? Infinity : MAX_NAMED);
   const owners =
@@ -109,8 +111,7 @@ export function routedLines(routed: RoutedNetwork, all: boolean): readonly strin
       ([state, group]) =>
         `Forwarding of ${named(group.map(({ node }) => node))} is ${forwardingTexts[state]}.`,
     ),
-    ...routed.findings.map(findingLine),
-  ];
+  ].map((line) => sentence(line));
   const head = `Its network ${name} (${topology}) is routed by ${list(owners)}.`;
-  return [head, ...details.map((line) => `  ${line}`)];
+  return [sentence(head), ...indented([...details, ...routed.findings.map(findingOf)])];
 }

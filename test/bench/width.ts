@@ -81,6 +81,7 @@ const routes = (atMs: number): Readonly<Record<string, string>> => ({
   headroom: '/api/headroom',
   advice: `/api/advice?about=${NODE}`,
   namespaces: '/api/namespaces?text=team-7',
+  search: '/api/search?text=team-7',
   why: `/api/why?target=${NODE}`,
   history: '/api/history?object=egressip/egress-7',
   plan: `/api/plan?lose=${NODE}`,

@@ -113,13 +113,15 @@ ADDRESS        EGRESSIP  FROM      TO        BECAUSE
       /203\.0\.113\.102 +staging +worker-5 +– +no node matches tier=staging/,
     );
     assert.equal(taken.code, 2);
-    const label = ['node/worker-2', 'tier=staging', 'note=a=b', 'node/worker-5', 'tier=x'];
+    const label = ['node/worker-2', 'tier=staging', 'note=b', 'node/worker-5', 'tier=x'];
     const moved = await run(scene(), { label });
     assert.match(
       moved.text,
       /203\.0\.113\.102 +staging +worker-5 +worker-2 +worker-5 does not match/,
     );
     assert.equal(moved.code, 0);
+    const impossible = run(scene(), { label: ['node/worker-2', 'a/b/c=***'] });
+    await assert.rejects(impossible, /invalid label "a\/b\/c=\*\*\*": .* is not a valid label key/);
   });
 
   it('assumes that a node that was never probed will answer', async () => {

@@ -57,6 +57,7 @@ worker-3  yes       yes       no (12s)   203.0.113.0/24  –         unreachable
 It would be placed if: worker-2 becomes ready and answers its probe; \
 or worker-3 answers its probe; \
 or worker-1 gets tier=production.
+To label the node, run: kubectl label node worker-1 tier=production
 
 The wait began with:
   assigner 3   10:14:20.016  egressip/prod-web  203.0.113.100 has no node: \
@@ -252,7 +253,7 @@ next attempt at 10:15:05.`,
     );
     assert.match(
       alone.text,
-      /^It would be placed if: EgressIP web no longer lists 203\.0\.113\.100\.$/m,
+      /^At the cost of EgressIP web, .* if: EgressIP web no longer lists 203\.0\.113\.100\.$/m,
     );
     assert.equal(alone.code, 1);
   });

@@ -1,4 +1,5 @@
 /** The whole page: headline, trouble, map, details and timeline. */
+import { Here } from './blocks.tsx';
 import { ShownMoment, useAnswer } from './data/answers.ts';
 import { useCluster } from './data/cluster.ts';
 import { isBeforeLog, isSnapshot, type Model } from './data/model.ts';
@@ -10,7 +11,7 @@ import { Headroom } from './headroom.tsx';
 import { ClusterMap } from './map.tsx';
 import { changesOf, hashOf, isPlan, type Go, type Place, placeOf } from './data/place.ts';
 import { type PlanAnswer, withPlan } from './data/plan.ts';
-import { PlanBanner, PlannedMoves } from './plan.tsx';
+import { PlanBanner, PlanTable } from './plan.tsx';
 import { useEffect, useMemo, useState } from './preact.ts';
 import { Routing, RoutingSummary } from './routing.tsx';
 import { commonDomain, NodeDomain } from './short-names.ts';
@@ -28,7 +29,7 @@ function usePlace(): readonly [Place, Go] {
   }, []);
   const go = (to: Partial<Place>): void =>
     setPlace((before) => {
-      const after = { ...before, ...to };
+      const after = { ...before, ...('on' in to && { all: false }), unreadable: '', ...to };
       const hash = hashOf(after);
       // Dragging the time would fill the history of the browser.
       const isNew = after.on !== before.on || isPlan(after) !== isPlan(before);
@@ -42,10 +43,8 @@ function usePlace(): readonly [Place, Go] {
 /** What waits for too long becomes trouble, although no event says so. */
 function useCurrent(model: Model): Model {
   const nowMs = useNow(5_000);
-  return useMemo(() => {
-    const isOld = model.live && !isSnapshot(model) && model.atMs > 0 && model.atMs < nowMs;
-    return isOld ? { ...model, atMs: nowMs } : model;
-  }, [model, nowMs]);
+  const isOld = model.live && !isSnapshot(model) && model.atMs > 0 && model.atMs < nowMs;
+  return isOld ? { ...model, atMs: nowMs } : model;
 }
 
 /** During playback the address bar follows the clock. Browsers limit how often it may change. */
@@ -78,11 +77,12 @@ export function App() {
   return (
     <NodeDomain.Provider value={domain}>
       <ShownMoment.Provider value={model.moment}>
-        <div class="page">
-          <Headline {...parts} outage={outage} futureMs={futureMs} />
-          {isBeforeLog(model) ? <BeforeLog {...parts} /> : <Cluster {...parts} />}
-          {!isSnapshot(model) && <Timeline {...parts} />}
-        </div>
+        <Here.Provider value={{ atMs: model.atMs, on: place.on, go }}>
+          <div class="page">
+            <Headline {...parts} outage={outage} futureMs={futureMs} />
+            <Cluster {...parts} />
+          </div>
+        </Here.Provider>
       </ShownMoment.Provider>
     </NodeDomain.Provider>
   );
@@ -109,31 +109,37 @@ function BeforeLog({ model: { beginsMs }, go }: Props) {
 }
 
 function Cluster({ model, place, go }: Props) {
-  const planned = isPlan(place);
-  const plan = useAnswer<PlanAnswer>(planned ? 'plan' : '', [
-    ...changesOf(place),
-    ['sentences', ''],
-  ]);
+  const parts = { model, place, go };
+  const isKnown = !isBeforeLog(model);
+  const planned = isKnown && isPlan(place);
+  const plan = useAnswer<PlanAnswer>(planned ? 'plan' : '', [...changesOf(place), ['blocks', '']]);
   const { answer } = plan;
-  const shown = useMemo(() => answer && withPlan(model, answer), [model, answer]);
+  const shown = useMemo(() => answer && withPlan(model, answer), [model.moment, answer]);
   return (
     <>
       {planned && <PlanBanner plan={plan} place={place} go={go} />}
-      <main id="map" tabIndex={-1}>
-        {!planned && (
-          <div class="summaries">
-            <RoutingSummary routing={model.routing} />
-            <Headroom />
-          </div>
-        )}
-        {answer && <PlannedTroubles plan={answer} go={go} />}
-        {answer && <PlannedMoves plan={answer} go={go} />}
-        <Troubles model={model} go={go} />
-        <ClusterMap model={model} planned={shown} place={place} go={go} />
-        <Routing routing={model.routing} plan={answer} go={go} />
-      </main>
-      {!isSnapshot(model) && <Events model={model} place={place} go={go} />}
-      {place.on !== '' && <Details model={model} planned={shown} place={place} go={go} />}
+      {isKnown ? (
+        <main id="map" tabIndex={-1}>
+          {!planned && (
+            <div class="summaries">
+              <RoutingSummary routing={model.routing} />
+              <Headroom />
+            </div>
+          )}
+          {answer && <PlannedTroubles plan={answer} go={go} />}
+          {answer?.blocks.map((block) => block.kind === 'table' && <PlanTable table={block} />)}
+          <Troubles model={model} go={go} />
+          <ClusterMap {...parts} planned={shown} />
+          <Routing routing={model.routing} plan={answer} go={go} />
+        </main>
+      ) : (
+        <BeforeLog {...parts} />
+      )}
+      {isKnown && !isSnapshot(model) && <Events {...parts} />}
+      <div class="dock">
+        {isKnown && place.on !== '' && <Details {...parts} planned={shown} />}
+        {!isSnapshot(model) && <Timeline {...parts} />}
+      </div>
     </>
   );
 }

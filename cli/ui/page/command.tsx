@@ -17,22 +17,37 @@ export function Advice({ text }: { readonly text: string }) {
   );
 }
 
+interface CommandProps {
+  readonly command: string;
+  /** The same command for each node that would do. */
+  readonly choices?: readonly (readonly [node: string, command: string])[] | undefined;
+}
+
 /** The names of nodes stay whole here, because the command needs them. */
-function Command({ command }: { readonly command: string }) {
+export function Command({ command: first, choices }: CommandProps) {
+  const short = useShortNames();
+  const [chosen, choose] = useState('');
+  const [node, command = first] = choices?.find(([name]) => name === chosen) ?? choices?.[0] ?? [];
   const placeholders = placeholdersIn(command);
-  // Only a command that runs as it is can be copied with a click.
-  if (placeholders.length > 0)
-    return (
-      <>
-        <span class="command">
-          <code>{command}</code>
-        </span>{' '}
-        <i>You must choose {placeholders.join(' and ')} yourself.</i>
-      </>
-    );
   return (
     <span class="command">
-      <code>{command}</code> <CopyButton title="Copy" textOf={() => command} />
+      <code>
+        {command.split(' ').map((word, index) => [index > 0 && ' ', <span>{word}</span>])}
+      </code>{' '}
+      {choices && (
+        <select
+          aria-label="Node"
+          value={node}
+          onChange={(event) => choose(event.currentTarget.value)}
+        >
+          {choices.map(([name]) => (
+            <option value={name}>{short(name)}</option>
+          ))}
+        </select>
+      )}
+      {/* Only a command that runs as it is can be copied with a click. */}
+      {placeholders.length === 0 && <CopyButton title="Copy" textOf={() => command} />}
+      {placeholders.length > 0 && <i>You must choose {placeholders.join(' and ')} yourself.</i>}
     </span>
   );
 }

@@ -1,14 +1,15 @@
 /** What happened until the time that is shown: the incidents, then the single events. */
+import { objectOfTopic } from '../../../core/events/explained.ts';
 import type { TimelineAnswer, TimelineEvent } from '../wire.ts';
 import { useAnswer, useLast } from './data/answers.ts';
+import { serverNowMs } from './data/clock.ts';
 import type { Model } from './data/model.ts';
 import type { Go, Place } from './data/place.ts';
 import { Incidents } from './incidents.tsx';
 import { useState } from './preact.ts';
 import { Renewing } from './renewing.tsx';
 import { useShortNames } from './short-names.ts';
-import { placeOfEvent, titleOf } from './why.tsx';
-import { clockOf, count, dayOf, momentOf } from './words.ts';
+import { clockOf, count, dayOf, momentOf, titleOf } from './words.ts';
 
 interface Props {
   readonly model: Model;
@@ -74,7 +75,7 @@ function listedText(answer: TimelineAnswer, when: string): string {
 
 function EventList({ events, go }: { readonly events: readonly TimelineEvent[]; readonly go: Go }) {
   const short = useShortNames();
-  let day = dayOf(Date.now());
+  let day = dayOf(serverNowMs());
   return (
     <ol class="events">
       {events.slice(0, 80).map(({ atMs, stream, sequence, object, summary, effect }) => {
@@ -84,7 +85,10 @@ function EventList({ events, go }: { readonly events: readonly TimelineEvent[]; 
         return (
           <li key={`${stream} ${sequence}`} class={effect}>
             {isNewDay && <p class="day">{day}</p>}
-            <button type="button" onClick={() => go(placeOfEvent(kind, name, atMs))}>
+            <button
+              type="button"
+              onClick={() => go({ atMs, speed: 0, on: objectOfTopic(kind, name) })}
+            >
               <time dateTime={new Date(atMs).toISOString()}>{clockOf(atMs)}</time>
               <span class="sign" role="img" aria-label={names[effect]}>
                 {signs[effect]}

@@ -4,7 +4,7 @@ import { isBeforeLog, isSnapshot, type Model } from './data/model.ts';
 import type { Go, Place } from './data/place.ts';
 import type { Outage } from './data/server.ts';
 import { verdictOf } from './data/verdict.ts';
-import { useEffect } from './preact.ts';
+import { useLayoutEffect } from './preact.ts';
 import { useNow } from './now.ts';
 import { Renewing } from './renewing.tsx';
 import { Search } from './search.tsx';
@@ -30,10 +30,11 @@ export function Headline({ model, outage, futureMs, place, go }: Props) {
   const isPast = place.atMs !== undefined;
   const silentMs = isPast && model.moment !== undefined ? undefined : outage?.sinceMs;
   const { isWell, sentence } = verdictOf(model, silentMs);
-  const isUnjudged = model.verdict.unprobed === true || isBeforeLog(model);
+  const { unprobed, unasked } = model.verdict;
+  const isUnjudged = unprobed || unasked || isBeforeLog(model);
   const isCalm = isWell || (isUnjudged && silentMs === undefined);
   const isStale = useLasting(model.verdict.stale === true);
-  useEffect(() => {
+  useLayoutEffect(() => {
     document.title = `${isCalm ? '' : '▲ '}${sentence} · Sluice`;
   }, [sentence]);
   return (
@@ -50,15 +51,18 @@ export function Headline({ model, outage, futureMs, place, go }: Props) {
         </h1>
         <Renewing isStale={isStale} />
       </div>
-      <Search model={model} go={go} />
+      <Search go={go} />
       {!isSnapshot(model) && <Clock model={model} outage={outage} place={place} go={go} />}
       {outage !== undefined && <p class="warning outage">{outage.isRefused ? REFUSED : SILENT}</p>}
       {futureMs !== undefined && !isPast && (
         <p class="note">{momentOf(futureMs)} UTC has not come yet, so this is the present.</p>
       )}
-      {!isPast &&
+      {place.unreadable !== '' && (
+        <p class="warning">The time "{place.unreadable}" cannot be read, so this is the present.</p>
+      )}
+      {!isBeforeLog(model) &&
         warnings.map((text) =>
-          text === note ? <Note text={text} /> : <p class="warning">{text}</p>,
+          text === note || unasked ? <Note text={text} /> : <p class="warning">{text}</p>,
         )}
     </header>
   );
@@ -86,7 +90,7 @@ function Clock({ model, outage, place, go }: Props) {
   const nowMs = useNow(1_000);
   const isLive = place.atMs === undefined;
   const isCurrent = model.live && !outage && model.components.unconfirmed === undefined;
-  const shownMs = model.live ? (outage?.sinceMs ?? nowMs) : model.atMs;
+  const shownMs = model.live ? nowMs : model.atMs;
   return (
     <div class="clock">
       <time dateTime={new Date(shownMs).toISOString()}>

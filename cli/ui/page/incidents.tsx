@@ -12,20 +12,17 @@ type HitSession = MapIncident['sessions'][number];
 interface Props {
   /** The one with the newest trouble is first. */
   readonly incidents: readonly MapIncident[];
-  /** The first entry is open from the start. */
-  readonly opensFirst?: boolean;
   readonly go: Go;
 }
 
-export function Incidents({ incidents, opensFirst = false, go }: Props) {
+export function Incidents({ incidents, go }: Props) {
   if (incidents.length === 0) return null;
   return (
     <ol class="incidents">
-      {incidents.map((incident, index) => (
+      {incidents.map((incident) => (
         <Entry
           key={`${incident.start} ${incident.cause} ${incident.objects[0]}`}
           incident={incident}
-          startsOpen={opensFirst && index === 0}
           go={go}
         />
       ))}
@@ -35,33 +32,33 @@ export function Incidents({ incidents, opensFirst = false, go }: Props) {
 
 interface EntryProps {
   readonly incident: MapIncident;
-  readonly startsOpen: boolean;
   readonly go: Go;
 }
 
-function Entry({ incident, startsOpen, go }: EntryProps) {
+function Entry({ incident, go }: EntryProps) {
   const short = useShortNames();
-  const [isOpen, setOpen] = useState(startsOpen);
-  const { start, lastStart, end, summary } = incident;
-  const [first, last] = [momentOf(Date.parse(start)), momentOf(Date.parse(lastStart))];
+  const [isOpen, setOpen] = useState(false);
+  const { start, lastStart, end, summary, lastSummary } = incident;
   return (
     <li class={end === undefined ? 'incident ongoing' : 'incident'}>
       <button type="button" class="fold" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-        <span>
-          <time dateTime={lastStart}>{last}</time>
-          {first !== last && <span class="note"> (first at {first})</span>}
-        </span>{' '}
+        <time dateTime={lastStart}>{momentOf(Date.parse(lastStart))}</time>{' '}
         <span class="outcome">
           {end === undefined ? '▲ ongoing' : `ended ${momentOf(Date.parse(end))}`}
         </span>{' '}
-        <span class="summary">{short(summary)}</span>
+        <span class="summary">{short(lastSummary ?? summary)}</span>{' '}
+        {lastSummary !== undefined && (
+          <span class="summary note">
+            In all, first at {momentOf(Date.parse(start))}: {short(summary)}
+          </span>
+        )}
       </button>
       {isOpen && <Hits incident={incident} go={go} />}
     </li>
   );
 }
 
-function Hits({ incident, go }: Omit<EntryProps, 'startsOpen'>) {
+function Hits({ incident, go }: EntryProps) {
   const short = useShortNames();
   const { addresses, sessions, moreAddresses, moreSessions } = incident;
   const hasTimes = new Set([...addresses, ...sessions].map(({ start }) => start)).size > 1;
@@ -119,10 +116,14 @@ function sessionText({ state, presumed, end }: HitSession): string {
   return `BGP session was ${down}${ending} ${momentOf(Date.parse(end))}`;
 }
 
-/** A move is shown at its arrival, and a time without a node in its middle. */
+/** A move is shown at its beginning, for Play, and a time without a node in its middle. */
 function placeOfAddress({ egressIP, address, state, start, end }: HitAddress): Partial<Place> {
   const on = keyOf(egressIP, address);
   if (end === undefined) return { on };
   const [startMs, endMs] = [Date.parse(start), Date.parse(end)];
-  return { on, atMs: state === 'Moved' ? endMs : Math.floor((startMs + endMs) / 2), speed: 0 };
+  return {
+    on,
+    atMs: state === 'Moved' ? startMs : Math.floor((startMs + endMs) / 2),
+    speed: 0,
+  };
 }

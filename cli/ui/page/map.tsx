@@ -30,7 +30,7 @@ export function ClusterMap({ model, planned, place, go }: Props) {
   // Cards are drawn anew when what they say about the last minute may have changed.
   const atMs = Math.floor(model.atMs / 10_000) * 10_000;
   const keys = useMemo(() => groupKeys(nodes), [nodes]);
-  const by = place.by || keys[0] || '';
+  const by = keys.includes(place.by) ? place.by : (keys[0] ?? '');
   const groups = useMemo(() => groupNodes(nodes, by), [nodes, by]);
   const isLarge = nodes.size > MOST_CARDS * 2;
   const isCompact =
@@ -134,8 +134,8 @@ function GroupBox(props: GroupProps) {
   const cards = isLarge ? (shown > 0 ? nodes.slice(0, shown) : down.slice(0, 12)) : nodes;
   // Azure's zones are numbers.
   const title = name === '' ? 'Other nodes' : isZone && /^\d+$/.test(name) ? `Zone ${name}` : name;
-  const isLost = (node: string): boolean =>
-    lost.includes(`node/${node}`) || (isZone && lost.includes(`zone/${name}`));
+  const isLost = (node: MapNode): boolean =>
+    lost.includes(`node/${node.name}`) || lost.includes(`zone/${node.zone}`);
   return (
     <section class="group" aria-label={title}>
       <div class="bar">
@@ -175,7 +175,7 @@ function GroupBox(props: GroupProps) {
               selected.startsWith('egressip/') || selected === `node/${node.name}` ? selected : ''
             }
             isCompact={isCompact}
-            lost={isLost(node.name)}
+            lost={isLost(node)}
             go={go}
           />
         ))}

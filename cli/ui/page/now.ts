@@ -1,12 +1,13 @@
-/** The clock of this machine, for parts of the page that say how late it is. */
+/** The server's clock, for parts of the page that say how late it is. */
+import { serverNowMs } from './data/clock.ts';
 import { useEffect, useState } from './preact.ts';
 
-/** The time now, anew after each `stepMs`. */
+/** The time now. The component is drawn anew after each `stepMs`. */
 export function useNow(stepMs: number): number {
-  const [nowMs, setNow] = useState(Date.now);
+  const [, setTick] = useState(0);
   useEffect(() => {
-    const timer = setInterval(() => setNow(Date.now()), stepMs);
+    const timer = setInterval(() => setTick((tick) => tick + 1), stepMs);
     return () => clearInterval(timer);
   }, [stepMs]);
-  return nowMs;
+  return serverNowMs();
 }

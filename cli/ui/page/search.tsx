@@ -1,28 +1,27 @@
-/** Finds an address, a node or a namespace. */
+/** The search field and its results. */
+import type { SearchAnswer } from '../wire.ts';
 import { useAnswer } from './data/answers.ts';
-import { compareNames, keyOf, type Model } from './data/model.ts';
 import type { Go } from './data/place.ts';
 import { useEffect, useRef, useState } from './preact.ts';
-
-const MOST_FOUND = 12;
+import { grouped } from './words.ts';
 
 const steps: Partial<Record<string, number>> = { ArrowDown: 1, ArrowUp: -1 };
 
-export function Search({ model, go }: { readonly model: Model; readonly go: Go }) {
+export function Search({ go }: { readonly go: Go }) {
   const form = useRef<HTMLFormElement>(null);
   const [text, setText] = useState('');
   const [isOpen, setOpen] = useState(false);
   const [isSubmitted, setSubmitted] = useState(false);
-  const wanted = text.trim().toLowerCase();
-  const path = wanted === '' ? '' : 'namespaces';
-  const { answer, error } = useAnswer<readonly string[]>(path, [['text', wanted]]);
+  const wanted = text.trim();
+  const path = wanted === '' ? '' : 'search';
+  const { answer, error } = useAnswer<SearchAnswer>(path, [['text', wanted]]);
   const isWaiting = answer === undefined && error === undefined;
-  const found = wanted === '' ? [] : find(model, answer ?? [], wanted);
+  const { found = [], more = 0, note = error } = answer ?? {};
   const choose = (on: string): void => {
     setText('');
     go({ on });
   };
-  // Only the server knows the namespaces, and one of them may be the best result.
+  // Enter waits for the answer.
   useEffect(() => {
     if (!isSubmitted || isWaiting) return;
     setSubmitted(false);
@@ -41,6 +40,12 @@ export function Search({ model, go }: { readonly model: Model; readonly go: Go }
     setSubmitted(wanted !== '');
   };
   const move = (event: KeyboardEvent): void => {
+    if (event.key === 'Escape' && text !== '') {
+      // The panel stays open.
+      event.stopPropagation();
+      form.current?.querySelector('input')?.focus();
+      setText('');
+    }
     const step = steps[event.key];
     if (step === undefined) return;
     event.preventDefault();
@@ -68,7 +73,8 @@ export function Search({ model, go }: { readonly model: Model; readonly go: Go }
               </button>
             </li>
           ))}
-          {error !== undefined && <li class="none">Namespaces are not searched: {error}</li>}
+          {more > 0 && <li class="none">and {grouped(more)} more; type more of the name</li>}
+          {note !== undefined && <li class="none">{note}</li>}
           {found.length === 0 && error === undefined && (
             <li class="none">{isWaiting ? 'Searching …' : 'Nothing found'}</li>
           )}
@@ -76,33 +82,4 @@ export function Search({ model, go }: { readonly model: Model; readonly go: Go }
       )}
     </form>
   );
-}
-
-interface Found {
-  readonly on: string;
-  readonly title: string;
-  readonly detail: string;
-}
-
-function find(
-  { nodes, egressIPs }: Model,
-  namespaces: readonly string[],
-  text: string,
-): readonly Found[] {
-  const found: Found[] = [];
-  for (const name of nodes.keys())
-    if (name.includes(text)) found.push({ on: `node/${name}`, title: name, detail: 'node' });
-  for (const { name, addresses } of egressIPs.values())
-    for (const { address, node } of addresses)
-      if (address.toLowerCase().includes(text) || name.includes(text)) {
-        const detail = `${name}, ${node === '' ? 'without a node' : `on ${node}`}`;
-        found.push({ on: keyOf(name, address), title: address, detail });
-      }
-  for (const name of namespaces)
-    found.push({ on: `namespace/${name}`, title: name, detail: 'namespace' });
-  const rank = ({ title }: Found): number =>
-    title.toLowerCase() === text ? 0 : title.toLowerCase().startsWith(text) ? 1 : 2;
-  return found
-    .sort((a, b) => rank(a) - rank(b) || compareNames(a.title, b.title))
-    .slice(0, MOST_FOUND);
 }

@@ -2,9 +2,10 @@
 import type { BandAnswer, Span } from '../wire.ts';
 import { CopyButton } from './command.tsx';
 import { useAnswer, useLast } from './data/answers.ts';
+import { serverNowMs } from './data/clock.ts';
 import type { Model } from './data/model.ts';
 import { type Go, hashOf, type Place } from './data/place.ts';
-import { pure, useEffect, useMemo, useState } from './preact.ts';
+import { pure, useEffect, useMemo, useRef, useState } from './preact.ts';
 import { useNow } from './now.ts';
 import { clockOf, dayOf } from './words.ts';
 
@@ -36,15 +37,17 @@ export function Timeline({ model, place, go }: Props) {
   const { atMs, speed } = place;
   const [chosenMs, setLength] = useState<number | undefined>(undefined);
   const [fittingMs, setFitting] = useState<number | undefined>(undefined);
+  // While the pointer holds the handle, the band keeps this end.
+  const [heldMs, hold] = useState<number | undefined>(undefined);
   const lengthMs = chosenMs ?? fittingMs ?? HOUR_MS;
   // The band moves on in steps, so that the handle does not run away from the pointer.
   const stepMs = lengthMs / STEPS;
   const nowMs = Math.ceil(useNow(Math.min(stepMs, 10_000)) / stepMs) * stepMs;
   const shownMs = atMs === undefined ? nowMs : speed > 0 ? model.atMs : atMs;
-  // A link can lead to a time before the band.
-  const toMs = shownMs < nowMs - lengthMs ? shownMs + lengthMs / 2 : nowMs;
-  const fromMs = toMs - lengthMs;
-  const { answer } = useAnswer<BandAnswer>('band', [['length', lengthMs]]);
+  const pastEndMs = usePastEnd(shownMs, nowMs, lengthMs, heldMs !== undefined);
+  const fromMs = (heldMs ?? pastEndMs ?? nowMs) - lengthMs;
+  const end = pastEndMs === undefined ? [] : [['to', Math.round(pastEndMs)] as const];
+  const { answer } = useAnswer<BandAnswer>('band', [['length', lengthMs], ...end]);
   const band = useLast(answer);
   const spans = useMemo(
     () => band && spansFrom(band, fromMs, stepMs, model.live),
@@ -58,7 +61,8 @@ export function Timeline({ model, place, go }: Props) {
   }, [answer]);
   const choose = (step: number): void => {
     const ms = fromMs + step * stepMs;
-    go(ms > nowMs - stepMs / 2 ? { atMs: undefined, speed: 0 } : { atMs: ms, speed: 0 });
+    const isNow = pastEndMs === undefined && step === STEPS;
+    go(isNow ? { atMs: undefined, speed: 0 } : { atMs: ms, speed: 0 });
   };
   return (
     <footer id="timeline" aria-label="Timeline">
@@ -68,7 +72,7 @@ export function Timeline({ model, place, go }: Props) {
         lengthMs={lengthMs}
         setLength={setLength}
         shownMs={atMs === undefined ? fromMs : shownMs}
-        linkOf={() => linkTo({ ...place, atMs: model.live ? Date.now() : model.atMs })}
+        linkOf={() => linkTo({ ...place, atMs: model.live ? serverNowMs() : model.atMs })}
       />
       <div class="band">
         <Band spans={spans} />
@@ -80,6 +84,10 @@ export function Timeline({ model, place, go }: Props) {
           max={STEPS}
           step={1}
           value={(shownMs - fromMs) / stepMs}
+          onPointerDown={() => hold(fromMs + lengthMs)}
+          onPointerUp={() => hold(undefined)}
+          onPointerCancel={() => hold(undefined)}
+          onBlur={() => hold(undefined)}
           onInput={({ currentTarget }) => choose(Number(currentTarget.value))}
         />
         <p class="key">
@@ -93,6 +101,25 @@ export function Timeline({ model, place, go }: Props) {
       </div>
     </footer>
   );
+}
+
+/**
+ * The end of the band for a time that lies before the present band; undefined = the band ends now.
+ * It is centred anew only when the handle has come to rest at an edge.
+ */
+function usePastEnd(
+  shownMs: number,
+  nowMs: number,
+  lengthMs: number,
+  isHeld: boolean,
+): number | undefined {
+  const band = useRef<{ readonly endMs: number; readonly lengthMs: number } | undefined>(undefined);
+  const { endMs = 0, lengthMs: lastLengthMs } = band.current ?? {};
+  const isInside = lastLengthMs === lengthMs && shownMs > endMs - lengthMs && shownMs < endMs;
+  if (!isHeld && !isInside)
+    band.current =
+      shownMs < nowMs - lengthMs ? { endMs: shownMs + lengthMs / 2, lengthMs } : undefined;
+  return band.current?.endMs;
 }
 
 interface ControlsProps {

@@ -1,7 +1,7 @@
 /** What is wrong, before everything else. */
-import { isConfigTopic } from '../../../core/events/apis.ts';
 import { splitAtOffer } from '../../../core/shell.ts';
-import type { AdviceAnswer, CauseUpdate, ProblemRecord } from '../wire.ts';
+import type { Block, CauseUpdate, ProblemRecord } from '../wire.ts';
+import { Sentences } from './blocks.tsx';
 import { Advice } from './command.tsx';
 import { useAnswer } from './data/answers.ts';
 import type { Go } from './data/place.ts';
@@ -10,9 +10,8 @@ import type { PlanAnswer } from './data/plan.ts';
 import { useState } from './preact.ts';
 import { Renewing } from './renewing.tsx';
 import { age } from '../../shared/time.ts';
-import { shownName } from './why.tsx';
 import { useShortNames } from './short-names.ts';
-import { count } from './words.ts';
+import { count, titleOf } from './words.ts';
 
 /** More than this are shown when a person asks for them. */
 const FEW = 12;
@@ -29,8 +28,9 @@ interface Row {
   readonly what: string;
   readonly who: string;
   readonly why: string;
-  /** What `sluice why` advises. It may quote a tenant's text, so it is never a command. */
-  readonly advice?: string | undefined;
+  /** What `sluice why` advises, and for which address if the card has several. */
+  readonly advice?: readonly Block[] | undefined;
+  readonly about?: string;
   readonly remedy?: string;
   /** The last clause of the cause, with a command. It may do harm, so it follows the remedy. */
   readonly offer?: string;
@@ -39,9 +39,12 @@ interface Row {
   readonly group?: Pick<CauseUpdate, 'count' | 'effects'>;
 }
 
+/** By `egressip/NAME/ADDRESS`. */
+type AdviceAnswer = Readonly<Record<string, readonly Block[]>>;
+
 export function Troubles({ model, go }: { readonly model: Model; readonly go: Go }) {
   const keys = model.verdict.causes.slice(0, FEW).flatMap(({ unassigned }) => unassigned ?? []);
-  const about = keys.map((key) => ['about', key] as const);
+  const about = [...keys.map((key) => ['about', key] as const), ['blocks', ''] as const];
   const { answer, isStale } = useAnswer<AdviceAnswer>(keys.length === 0 ? '' : 'advice', about);
   const rows = rowsOf(model, answer ?? {});
   return <Cards title="Needs attention" rows={rows} atMs={model.atMs} isStale={isStale} go={go} />;
@@ -74,14 +77,16 @@ function Cards({ title, rows, atMs = 0, isPlan = false, isStale, go }: CardsProp
       <h2>{title}</h2>
       <Renewing isStale={isStale} />
       <ul>
-        {shown.map(
-          ({ on, what, who, why, advice, remedy = '', offer = '', sinceMs, isWarning, group }) => (
+        {shown.map((row) => {
+          const { on, what, who, why, remedy = '', offer = '', sinceMs, isWarning, group } = row;
+          const Head = on === '' ? 'div' : 'button';
+          return (
             <li
               key={`${on} ${what} ${why}`}
               class={`${isLong(why + remedy + offer) ? 'long' : ''} ${isWarning ? 'mild' : ''}`}
             >
               <div class="card">
-                <button type="button" onClick={() => go({ on })}>
+                <Head class="head" onClick={() => on && go({ on })}>
                   <span class="sign" aria-hidden="true">
                     ▲
                   </span>
@@ -89,8 +94,8 @@ function Cards({ title, rows, atMs = 0, isPlan = false, isStale, go }: CardsProp
                   <span class="who">{short(who)}</span>
                   {sinceMs > 0 && <span class="since">{age(Math.max(0, atMs - sinceMs))}</span>}
                   <span class="why">{short(why)}</span>
-                </button>
-                <ToDo row={{ on, advice, remedy }} go={go} />
+                </Head>
+                <ToDo row={row} go={go} />
                 {offer !== '' && (
                   <p class="remedy">
                     <Advice text={offer} />
@@ -99,8 +104,8 @@ function Cards({ title, rows, atMs = 0, isPlan = false, isStale, go }: CardsProp
               </div>
               {group && <Effects group={group} go={go} />}
             </li>
-          ),
-        )}
+          );
+        })}
       </ul>
       {rows.length > FEW && (
         <button type="button" class="more" onClick={() => setAll(!all)}>
@@ -112,32 +117,26 @@ function Cards({ title, rows, atMs = 0, isPlan = false, isStale, go }: CardsProp
 }
 
 /** The page has a panel for what `sluice why` says, so it links to that in place of the command. */
-function ToDo({
-  row,
-  go,
-}: {
-  readonly row: Pick<Row, 'on' | 'advice' | 'remedy'>;
-  readonly go: Go;
-}) {
-  const short = useShortNames();
-  const { advice, remedy = '' } = row;
+function ToDo({ row, go }: { readonly row: Row; readonly go: Go }) {
+  const { advice = [], about = '', remedy = '' } = row;
   const [reference = '', target] = /(?:^|; )see sluice why (\S+).*$/s.exec(remedy) ?? [];
   const action = remedy.slice(0, remedy.length - reference.length);
   if (remedy === '') return null;
   return (
-    <p class="remedy">
+    <div class="remedy">
       <b>To do:</b> <Advice text={action} />
-      {advice !== undefined && `${action === '' ? '' : '. '}${short(advice)}`}
-      {target !== undefined && action === '' && advice === undefined && (
+      {advice.length > 0 && `${action === '' ? '' : '. '}${about}`}
+      <Sentences blocks={advice} />{' '}
+      {target !== undefined && action === '' && (
         <button
           type="button"
-          class="quiet"
+          class="link"
           onClick={() => go({ on: target.includes('/') ? target : row.on })}
         >
-          see why, and what would help
+          See why
         </button>
       )}
-    </p>
+    </div>
   );
 }
 
@@ -164,7 +163,7 @@ const linkTo = ({ object, address }: CauseUpdate['effects'][number]): string =>
 /** `sluice why` knows nothing of a plan, so it is no remedy here. */
 const plannedRow = (problem: ProblemRecord): Row => ({
   on: problem.object.startsWith('component/') ? '' : linkTo(problem),
-  what: titleOf(problem),
+  what: subjectOf(problem),
   who: '',
   why: problem.cause,
   remedy: problem.remedy.startsWith('see sluice why') ? '' : problem.remedy,
@@ -207,8 +206,7 @@ const rowsOf = (model: Model, advice: AdviceAnswer): readonly Row[] =>
     const { unassigned = '' } = entry;
     // A card for several objects must say which one the advice is for.
     const about = entry.count === 0 ? '' : `${unassigned.split('/').slice(2).join('/')}: `;
-    const own = advice[unassigned];
-    const row = { ...rowOf(model, entry), advice: own && about + own, isWarning };
+    const row = { ...rowOf(model, entry), advice: advice[unassigned], about, isWarning };
     if (entry.count === 0) return row;
     if (entry.address === undefined) return { ...row, group: entry };
     // The first address or session is only an example.
@@ -231,7 +229,7 @@ function rowOf({ egressIPs, nodes }: Model, entry: CauseUpdate): Row {
   const node = kind === 'node' && address === undefined ? nodes.get(name) : undefined;
   return {
     on: kind === 'component' ? '' : object,
-    what: address ?? titleOf(entry),
+    what: address ?? subjectOf(entry),
     who: node?.zone ?? (address === undefined ? '' : name),
     why: cause,
     ...advice,
@@ -239,11 +237,11 @@ function rowOf({ egressIPs, nodes }: Model, entry: CauseUpdate): Row {
   };
 }
 
-function titleOf({ object, reason }: ProblemRecord): string {
+function subjectOf({ object, reason }: ProblemRecord): string {
   // This problem is filed under the watcher, also when NATS is at fault.
   if (reason === 'Unconfirmed') return 'The map is not live';
   const [kind = '', name = ''] = object.split('/');
-  return isConfigTopic(kind) ? 'BGP routing' : shownName(kind, name);
+  return titleOf(kind, name);
 }
 
 function sentencesOf({

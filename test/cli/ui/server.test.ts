@@ -114,6 +114,33 @@ describe('the server of sluice ui', () => {
     assert.equal(await statusOf('/api/../package.json', { authorization }), 404);
   });
 
+  it('opens a WebSocket only for its own page', async () => {
+    const statusOf = (headers: Record<string, string>): Promise<number | undefined> => {
+      const upgrade = { connection: 'Upgrade', upgrade: 'websocket', 'sec-websocket-key': 'a' };
+      const sent = request(new URL('/api/live', url), {
+        headers: { ...upgrade, ...headers },
+      }).end();
+      return new Promise((resolve) => {
+        for (const event of ['upgrade', 'response'])
+          sent.on(event, (response: IncomingMessage) => {
+            resolve(response.statusCode);
+            response.socket.destroy();
+          });
+      });
+    };
+    const authorization = `Bearer ${token}`;
+    assert.equal(await statusOf({ authorization, origin: url.origin }), 101);
+    assert.equal(await statusOf({ origin: url.origin }), 401);
+    assert.equal(await statusOf({ authorization, origin: 'https://other.example' }), 403);
+  });
+
+  it('adds the sentences of the text for a program that asks for them', async () => {
+    const answer = (await json('/api/why?target=node/worker-1&sentences')) as {
+      sentences: string[];
+    };
+    assert.match(answer.sentences[0] ?? '', /^worker-1 works and has 1 address/);
+  });
+
   it('answers why and plan as the commands do', async () => {
     const command = screenAt(pastMs);
     const about = { target: 'web', address: IP, output: 'json', all: false, settings } as const;

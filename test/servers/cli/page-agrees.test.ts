@@ -11,7 +11,7 @@ import { steps } from '../../hooks.ts';
 import { lacks } from '../../lacks.ts';
 import { draw } from '../../simulator/draw.ts';
 import { type Answers, commandAnswers, pageAnswers, type Questions } from './page-answers.ts';
-import { openPlayer } from './page-player.ts';
+import { holdPlayback } from './page-player.ts';
 
 type Way = 'ask' | 'assist';
 
@@ -146,34 +146,27 @@ for (const way of ['ask', 'assist'] as const)
     });
 
     it('agree during playback, and a link has the time on the clock', async () => {
-      const player = await openPlayer(site.url);
-      try {
-        const startMs = past[0]?.atMs ?? 0;
-        player.untilMs = startMs + 1;
-        const played = await open(player.url, `at=${new Date(startMs).toISOString()}&`);
-        for (const page of played) {
-          await page.getByLabel('Speed').selectOption('1');
-          await page.getByRole('button', { name: 'Play' }).click();
-        }
-        for (const { title, atMs, answers } of past) {
-          player.untilMs = atMs + 1;
-          await assertAgrees(`${title}, played`, played, async () => answers);
-        }
-        const [page] = played;
-        await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
-        const clockMs = async (): Promise<number> =>
-          Date.parse((await page.locator('.clock time').getAttribute('datetime')) ?? '');
-        const earliestMs = await clockMs();
-        await page.getByRole('button', { name: 'Copy link' }).click();
-        const link = String(await page.evaluate('navigator.clipboard.readText()'));
-        const linkMs = Date.parse(/at=([^&]+)/.exec(link)?.[1] ?? '');
-        assert.ok(
-          startMs < earliestMs && earliestMs <= linkMs && linkMs <= (await clockMs()),
-          link,
-        );
-        assert.deepEqual(complaints, []);
-      } finally {
-        player.stop();
+      const startMs = past[0]?.atMs ?? 0;
+      const player = { untilMs: startMs + 1 };
+      const played = await open(site.url, `at=${new Date(startMs).toISOString()}&`);
+      for (const page of played) {
+        await holdPlayback(page, player);
+        await page.getByLabel('Speed').selectOption('1');
+        await page.getByRole('button', { name: 'Play' }).click();
       }
+      for (const { title, atMs, answers } of past) {
+        player.untilMs = atMs + 1;
+        await assertAgrees(`${title}, played`, played, async () => answers);
+      }
+      const [page] = played;
+      await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+      const clockMs = async (): Promise<number> =>
+        Date.parse((await page.locator('.clock time').getAttribute('datetime')) ?? '');
+      const earliestMs = await clockMs();
+      await page.getByRole('button', { name: 'Copy link' }).click();
+      const link = String(await page.evaluate('navigator.clipboard.readText()'));
+      const linkMs = Date.parse(/at=([^&]+)/.exec(link)?.[1] ?? '');
+      assert.ok(startMs < earliestMs && earliestMs <= linkMs && linkMs <= (await clockMs()), link);
+      assert.deepEqual(complaints, []);
     });
   });

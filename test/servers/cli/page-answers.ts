@@ -28,6 +28,8 @@ export interface Answers {
 
 const verdicts: Readonly<Record<number, string>> = { 0: 'Safe', 2: 'Not safe', 3: 'Not confirmed' };
 
+const PLAN_LINE: RegExp = /^(.*(?:status write|chooses|be closed|Not safe:|Warning:).*)$/;
+
 const sortedSet = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
 
 const nameOf = (object: string): string =>
@@ -59,7 +61,7 @@ export async function commandAnswers(
   return {
     verdict: verdicts[plan.code] ?? `exit code ${plan.code}`,
     moves: changes.flatMap((one) => (one.to === '' ? [] : `${one.address} on ${one.to}`)).sort(),
-    planLines: linesIn(plan.text, /^(.*(?:status write|chooses|be closed|Not safe:|Warning:).*)$/),
+    planLines: linesIn(plan.text, PLAN_LINE),
     planProblems: planned.problems.length,
     why: why.summary,
     nodes: nodes.map(({ node, verdict }) => `${node}: ${verdict}`).sort(),
@@ -80,16 +82,18 @@ export async function pageAnswers(planning: Page, plain: Page): Promise<Answers>
       [...row.querySelectorAll('${second}')].map((one) =>
         [row.querySelector('${first}').textContent, one.textContent]))`);
   const moves = await pairs('.node', '.title b', '.planned .ip');
-  const nodes = await pairs('.chosen tr', 'th', 'td button');
-  const titles = await textsOf(plain, '.troubles .card > button > b');
+  const nodes = await pairs('.chosen .folded tr:first-child', 'td', 'th button');
+  const titles = await textsOf(plain, '.troubles .card > .head > b');
   const effects = await textsOf(plain, '.troubles details button');
   const sessions = await textsOf(plain, '[aria-label^="BGP in"] li');
   return {
     verdict: (await textsOf(planning, '.plan .verdict')).join(),
     moves: moves.map(([node, address]) => `${address} on ${node}`).sort(),
-    planLines: await textsOf(planning, '.sentences li'),
+    planLines: linesIn((await textsOf(planning, '.sentences p')).join('\n'), PLAN_LINE),
     planProblems: await planning.locator('.foreseen .card').count(),
-    why: (await textsOf(planning, '.chosen .answer')).join(),
+    why: (await textsOf(planning, '.chosen :is(.answer, .said.bad)'))
+      .join()
+      .replace(/ \((\d+[smh])+\)/, ''),
     nodes: nodes.map(([verdict, node]) => `${node}: ${verdict}`).sort(),
     // A card that only counts its effects has no object of its own.
     troubled: sortedSet([

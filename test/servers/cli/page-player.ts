@@ -1,42 +1,29 @@
-/** A proxy for `sluice ui` that lets a test decide how far a playback has come. */
-import { once } from 'node:events';
-import { createServer, get, type IncomingMessage, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { createInterface } from 'node:readline';
+/** Lets a test decide how far a playback has come. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Page } from 'playwright-core';
+import type { Message } from '../../../cli/ui/wire.ts';
 
 export interface Player {
-  /** With the token. */
-  readonly url: string;
   /** Each playback waits before this time. */
   untilMs: number;
-  stop(): void;
 }
 
-export async function openPlayer(target: string): Promise<Player> {
-  const play = async (from: IncomingMessage, to: ServerResponse): Promise<void> => {
-    for await (const line of createInterface({ input: from })) {
-      const atMs = Number(/^data: \{"atMs":([\d.]+)/.exec(line)?.[1] ?? 0);
-      while (!to.destroyed && (atMs >= player.untilMs || line === 'event: present')) {
-        to.write('event: heartbeat\ndata: {}\n\n');
+/** It loads the page anew, because only then are its sockets routed. */
+export async function holdPlayback(page: Page, player: Player): Promise<void> {
+  await page.routeWebSocket(/from=/, (socket) => {
+    let queue = Promise.resolve();
+    const pass = async (text: string): Promise<void> => {
+      const { event, nowMs, update } = JSON.parse(text) as Message;
+      while (!page.isClosed() && (event === 'present' || (update?.atMs ?? 0) >= player.untilMs)) {
+        socket.send(JSON.stringify({ event: 'heartbeat', nowMs }));
         await sleep(50);
       }
-      to.write(`${line}\n`);
-    }
-  };
-  const server = createServer(({ url = '/', headers }, response) => {
-    const request = get(new URL(url, target), { headers }, (answer) => {
-      response.writeHead(answer.statusCode ?? 500, answer.headers);
-      if (/^\/api\/live.*from=/.test(url)) play(answer, response).catch(() => response.destroy());
-      else answer.pipe(response);
-    });
-    request.on('error', () => response.destroy());
-    response.on('close', () => request.destroy());
+      socket.send(text);
+    };
+    const server = socket.connectToServer();
+    server.onMessage((text) => void (queue = queue.then(() => pass(String(text)))));
+    // The server reaches the present long before the page does.
+    server.onClose(() => {});
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const url = new URL(target);
-  url.port = String((server.address() as AddressInfo).port);
-  const stop = (): void => server.close().closeAllConnections();
-  const player: Player = { url: url.href, untilMs: 0, stop };
-  return player;
+  await page.reload();
 }

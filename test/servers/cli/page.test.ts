@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { remedyWords, sentence } from '../../../cli/shared/blocks.ts';
 import type { Browser, Page } from 'playwright-core';
 import { claimObject, rangeObject, untilClaim } from '../../../dev/cluster/claim-objects.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
@@ -112,12 +113,12 @@ describeInBrowser('the page of sluice ui', function () {
     const after = site.cluster.nodeOf('prod-web', IP);
     await move.filter({ hasText: `${before} → ${after}` }).waitFor();
     await move.press('Enter');
-    await page.locator('.chosen .answer', { hasText: `is on ${after}` }).waitFor();
+    await page.locator('.chosen .answer', { hasText: `on ${before}` }).waitFor();
     await page.keyboard.press('Escape');
     await move.and(page.locator(':focus')).waitFor();
     await visit(`on=node/${before}`);
-    await page.locator('.chosen .hits').getByText(IP).waitFor();
-    await page.locator('.chosen .events').getByText('not ready').first().waitFor();
+    await page.locator('.chosen table', { hasText: 'WENT TO' }).getByText(IP).waitFor();
+    await page.locator('.chosen .past').getByText('not ready').first().waitFor();
     // A link from the incident channel.
     const link = new URL(`/#at=${new Date(beforeMs).toISOString()}`, site.url).href;
     await page.goto('about:blank');
@@ -139,10 +140,13 @@ describeInBrowser('the page of sluice ui', function () {
     this.timeout(120_000);
     const other = await openPage(browser, site.url, []);
     await other.clock.install();
+    let isSilent = false;
+    await other.routeWebSocket(/api\/live/, (socket) => {
+      socket.connectToServer().onMessage((message) => isSilent || socket.send(message));
+    });
     await other.reload();
     await other.locator('.node').first().waitFor();
-    await other.route('**/api/live*', () => {});
-    // The route holds only new connections, and a heartbeat during a jump keeps the old one open.
+    isSilent = true;
     await eventually('the page notices', { everyMs: 500 }, async () => {
       await other.clock.fastForward(10_000);
       return other.getByText('The server does not answer').isVisible();
@@ -165,11 +169,11 @@ describeInBrowser('the page of sluice ui', function () {
     }[];
     const details = page.locator('.details');
     await details
-      .getByText(answer?.summary || 'no answer')
+      .getByText(answer?.summary.split(': ')[1] || 'no answer')
       .first()
       .waitFor();
     await details
-      .getByText(answer?.advice || 'no advice')
+      .getByText(answer?.advice.split('\n')[0] || 'no advice')
       .first()
       .waitFor();
     await page.keyboard.press('Escape');
@@ -256,7 +260,7 @@ describeInBrowser('the page of sluice ui', function () {
 
     const commands = ['kubectl get pods', "kubectl exec POD -- vtysh -c 'show bgp summary'"];
     const advice = commands.map((command) => `See: ${command}`);
-    const json = { phase: 'Configuring', advice, conditions: [] };
+    const json = { blocks: advice.map((text) => sentence(remedyWords(text), 'advice')) };
     await page.route('**/api/why?*', (route) => route.fulfill({ json }));
     await visit('on=cudnbgpconfig/cluster');
     const offered = page.locator('.details .advice code');
@@ -275,12 +279,12 @@ describeInBrowser('the page of sluice ui', function () {
     const troubles = page.getByLabel('Needs attention');
     await troubles.getByRole('button', { name: /RangeNotFound/ }).click();
     const details = page.locator('.details');
-    await details.locator('.answer.bad', { hasText: 'no EgressIPRange dmz' }).waitFor();
+    await details.locator('.said.bad', { hasText: 'no EgressIPRange dmz' }).waitFor();
     const egressNodeSelector = { matchLabels: { 'egress-pool': 'dmz' } };
     await api.apply(rangeObject('dmz', ['10.0.40.10-10.0.40.19'], { egressNodeSelector }));
     assert.deepEqual(await untilClaim(api, claim), ['10.0.40.10']);
     await details.getByRole('heading', { name: 'default/web' }).waitFor();
-    await details.locator('.answer:not(.bad)', { hasText: 'is Ready' }).waitFor();
+    await details.locator('.answer', { hasText: 'is Ready' }).waitFor();
     await details.getByText('From range dmz it has 10.0.40.10').waitFor();
     await page.locator('[data-key="egressip/claim.default.web/10.0.40.10"]').waitFor();
     await visit('on=egressiprange/dmz');

@@ -3,10 +3,14 @@
 export interface Place {
   /** A time in the past, in milliseconds since 1970; undefined = now. */
   readonly atMs: number | undefined;
+  /** The time of a link that could not be read, or ''. */
+  readonly unreadable: string;
   /** How fast the past is played; 0 = it stands still. */
   readonly speed: number;
   /** What is explained: `egressip/NAME/ADDRESS`, `node/NAME`, or ''. */
   readonly on: string;
+  /** The answer about it has no limits, as with `--all`. */
+  readonly all: boolean;
   /** Planned changes, as `sluice plan` reads them. */
   readonly lose: readonly string[];
   readonly label: readonly string[];
@@ -18,13 +22,25 @@ export interface Place {
 /** Changes a part of the place. */
 export type Go = (to: Partial<Place>) => void;
 
+/** As in the commands, a time without a zone is in UTC. NaN = it is no time. */
+function timeOf(text: string): number {
+  if (/^\d{13}$/.test(text)) return Number(text);
+  // In a query, the plus of `+02:00` reads as a blank.
+  const [, day, clock, zone = 'Z'] =
+    /^(\d{4}-\d\d-\d\d)[T ]([\d:.]+)(Z|[ +-]\d\d:\d\d)?$/i.exec(text) ?? [];
+  return day === undefined ? Number.NaN : Date.parse(`${day}T${clock}${zone.replace(' ', '+')}`);
+}
+
 export function placeOf(hash: string): Place {
   const query = new URLSearchParams(hash.replace(/^#/, ''));
-  const atMs = Date.parse(query.get('at') ?? '');
+  const at = query.get('at') ?? '';
+  const atMs = timeOf(at);
   return {
-    atMs: Number.isNaN(atMs) ? undefined : atMs,
+    atMs: atMs >= 0 ? atMs : undefined,
+    unreadable: atMs >= 0 ? '' : at,
     speed: 0,
     on: query.get('on') ?? '',
+    all: query.has('all'),
     lose: query.getAll('lose'),
     label: query.getAll('label'),
     unlabel: query.getAll('unlabel'),
@@ -32,10 +48,11 @@ export function placeOf(hash: string): Place {
   };
 }
 
-export function hashOf({ atMs, on, by, ...changes }: Place): string {
+export function hashOf({ atMs, on, all, by, ...changes }: Place): string {
   const query = new URLSearchParams();
   if (atMs !== undefined) query.set('at', new Date(atMs).toISOString());
   if (on !== '') query.set('on', on);
+  if (all) query.set('all', 'true');
   if (by !== '') query.set('by', by);
   for (const [name, value] of changesOf(changes)) query.append(name, value);
   // These characters may stay as they are, and are easier to read.

@@ -1,16 +1,13 @@
 /** The answer of `sluice plan`, and the map as it would be then. */
-import type { ProblemRecord } from '../../wire.ts';
+import type { Block, ProblemRecord } from '../../wire.ts';
 import { keyOf, type Model, withEgressIPs } from './model.ts';
 
 /** As `sluice plan -o json` prints it. */
 export interface PlanAnswer {
   /** The command would exit with 0. */
   readonly safe: boolean;
-  /** What its text says beside the tables. */
-  readonly sentences: readonly string[];
+  readonly blocks: readonly Block[];
   readonly problems: readonly ProblemRecord[];
-  /** What the plan could not judge. */
-  readonly notes?: readonly string[];
   readonly addresses: readonly {
     readonly address: string;
     readonly egressIP: string;

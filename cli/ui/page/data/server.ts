@@ -1,5 +1,6 @@
 /** Talks with the server: updates as they come, and answers to questions. */
-import type { Update } from '../../wire.ts';
+import type { Message, Update } from '../../wire.ts';
+import { serverNowMs, setClock, stopClock } from './clock.ts';
 
 export interface Following {
   readonly onUpdate: (update: Update) => void;
@@ -31,13 +32,15 @@ export function onOutage(listener: typeof tellOutage): void {
   tellOutage = listener;
 }
 
-function noteContact(): void {
+function noteContact(nowMs: number): void {
+  setClock(nowMs);
   outage = undefined;
   tellOutage(outage);
 }
 
-function noteOutage(sinceMs: number, isRefused = outage?.isRefused ?? false): void {
-  outage = { sinceMs: outage?.sinceMs ?? sinceMs, isRefused };
+function noteOutage(isRefused = outage?.isRefused ?? false): void {
+  stopClock();
+  outage = { sinceMs: serverNowMs(), isRefused };
   tellOutage(outage);
 }
 
@@ -50,52 +53,47 @@ export function follow(
   { onUpdate, onPresent }: Following,
 ): () => void {
   let playedMs = from?.atMs ?? 0;
-  let source: EventSource;
+  let socket: WebSocket;
   let timer = 0;
-  let lastMs = Date.now();
-  const reopen = (afterMs: number): void => {
-    noteOutage(lastMs);
-    source.close();
+  const close = (): void => {
     clearTimeout(timer);
+    socket.onmessage = socket.onclose = null;
+    socket.close();
+  };
+  const reopen = (afterMs: number): void => {
+    noteOutage();
+    close();
     timer = window.setTimeout(open, afterMs);
   };
   const expectMore = (): void => {
     clearTimeout(timer);
     timer = window.setTimeout(() => reopen(0), SILENCE_MS);
   };
-  const received = (): void => {
-    lastMs = Date.now();
-    noteContact();
-    expectMore();
-  };
   const open = (): void => {
-    const query = from === undefined ? '' : `&from=${Math.floor(playedMs)}&speed=${from.speed}`;
-    source = new EventSource(`/api/live?heartbeat${query}`);
+    const query = from === undefined ? '' : `?from=${Math.floor(playedMs)}&speed=${from.speed}`;
+    socket = new WebSocket(`${location.origin.replace('http', 'ws')}/api/live${query}`);
     expectMore();
-    source.addEventListener('heartbeat', received);
-    source.addEventListener('message', received);
-    source.onmessage = ({ data }) => {
-      const update = JSON.parse(String(data)) as Update;
-      playedMs = update.atMs;
-      onUpdate(update);
+    socket.onmessage = ({ data }) => {
+      const { event, nowMs, update } = JSON.parse(String(data)) as Message;
+      noteContact(nowMs);
+      expectMore();
+      playedMs = update?.atMs ?? playedMs;
+      if (update !== undefined) onUpdate(update);
+      if (event !== 'present') return;
+      close();
+      onPresent();
     };
-    source.onerror = () => {
-      // An EventSource does not tell the status of a refusal, but a question does.
-      if (source.readyState === EventSource.CLOSED) ask('band', []).catch(() => {});
+    socket.onclose = () => {
+      // A WebSocket does not tell the status of a refusal, but a question does.
+      ask('band', []).catch(() => {});
       reopen(RETRY_MS);
     };
-    source.addEventListener('present', () => {
-      clearTimeout(timer);
-      source.close();
-      onPresent();
-    });
   };
   streams++;
   open();
   return () => {
     streams--;
-    clearTimeout(timer);
-    source.close();
+    close();
   };
 }
 
@@ -115,10 +113,10 @@ export async function ask<T>(path: string, query: Query, asking: Asking = {}): P
   const answer: unknown = await response?.json().catch(() => undefined);
   const isRefused = response?.status === 401;
   if (response === undefined || answer === undefined || isRefused) {
-    if (signal?.aborted !== true) noteOutage(Date.now(), isRefused);
+    if (signal?.aborted !== true) noteOutage(isRefused);
     throw new Unanswered(isRefused ? 'This needs the new address.' : 'The server does not answer.');
   }
-  if (streams === 0) noteContact();
+  if (streams === 0) noteContact(Number(response.headers.get('Sluice-Now') ?? serverNowMs()));
   onCost?.(Number(/dur=(\d+)/.exec(response.headers.get('Server-Timing') ?? '')?.[1] ?? 0));
   if (response.ok) return answer as T;
   throw new Error((answer as { error?: string }).error ?? `the server answered ${response.status}`);

@@ -1,0 +1,78 @@
+/** The advice for an address without a node helps, and takes nothing from a working tenant. */
+import assert from 'node:assert/strict';
+import type { Labels } from '../../core/annotations.ts';
+import { ask } from './direct/ask.ts';
+import { egressIP, node, Scene, seen, synced, where } from './scene.ts';
+import { logOf } from './stage.ts';
+
+const [WEB, NEW] = ['203.0.113.100', '203.0.113.101'];
+
+/** Node n has the nth labels. `web` works on worker-1, and then `new` is created. */
+const sceneOf = (labels: readonly Labels[], address: string, selector: Labels): Scene =>
+  new Scene()
+    .see(synced(), ...labels.map((own, n) => seen(node(`worker-${n + 1}`, n + 1, own))))
+    .see(egressIP('web', [WEB], where({ pool: 'dmz' })))
+    .publish()
+    .see(egressIP('new', [address], where(selector)));
+
+async function adviceIn({ events, nowMs }: Scene, ...address: readonly string[]): Promise<string> {
+  const words = ['why', 'new', ...address, '-o', 'json'];
+  const { out, err } = await ask(words, { log: logOf(events), nowMs });
+  assert.notEqual(out, '', err);
+  return JSON.parse(out)[0].advice;
+}
+
+const nodeOf = ({ snapshot }: Scene, name: string, address: string): string | undefined =>
+  snapshot.assigner.egressIPs.get(name)?.assignments.get(address)?.node;
+
+describe('the advice for an address without a node', () => {
+  for (const selector of [{ tier: 'gold' }, { pool: 'partners' }] as readonly Labels[])
+    it(`places it with a command for ${JSON.stringify(selector)}, and moves no other`, async () => {
+      const labels: readonly Labels[] = [{ pool: 'dmz' }, { pool: 'spare' }];
+      const scene = sceneOf(labels, NEW, selector);
+      const advice = await adviceIn(scene);
+      const [, number, key = '', value = '', flag] =
+        /kubectl label node worker-(\d) (\w+)=(\w+)( --overwrite)?$/.exec(advice) ??
+        assert.fail(advice);
+      const before = labels[Number(number) - 1] ?? {};
+      assert.equal(flag !== undefined, key in before, 'kubectl needs --overwrite for a known key');
+      scene.see(seen(node(`worker-${number}`, Number(number), { ...before, [key]: value })));
+      assert.equal(nodeOf(scene, 'new', NEW), `worker-${number}`);
+      assert.equal(nodeOf(scene, 'web', WEB), 'worker-1');
+    });
+
+  it('names the cost of a label that takes a node from a tenant, without a command', async () => {
+    const advice = await adviceIn(sceneOf([{ pool: 'dmz' }], NEW, { pool: 'partners' }));
+    assert.match(advice, /^Add an egress node/);
+    assert.match(advice, /^At the cost of EgressIP web, .* worker-1 gets pool=partners\.$/m);
+    assert.doesNotMatch(advice, /kubectl label/);
+  });
+
+  it("offers a tenant's spare node only after harmless advice, and says whose it is", async () => {
+    const scene = sceneOf([{ pool: 'dmz' }, { pool: 'dmz' }], NEW, { pool: 'partners' });
+    const advice = await adviceIn(scene);
+    assert.match(advice, /^Add an egress node/);
+    assert.match(advice, /^At the cost of a spare node of EgressIP web, .* if: worker-2 gets/m);
+    assert.match(advice, /kubectl label node worker-2 pool=partners --overwrite$/);
+  });
+
+  it('has no command that rewrites a label of Kubernetes', async () => {
+    const zone = 'topology.kubernetes.io/zone';
+    const scene = sceneOf([{ pool: 'dmz', [zone]: 'north' }], NEW, { [zone]: 'far-away' });
+    assert.doesNotMatch(await adviceIn(scene), /kubectl label/);
+  });
+
+  for (const [title, address] of [
+    ['another EgressIP', WEB],
+    ['a node', '203.0.113.1'],
+  ] as const)
+    it(`is to change the new EgressIP if the address belongs to ${title}`, async () => {
+      const advice = await adviceIn(sceneOf([{ pool: 'dmz' }], address, { pool: 'dmz' }));
+      assert.match(advice, /^Choose another address\.\n.*run: kubectl edit egressip new\b/);
+    });
+
+  it('is given for an address that is listed with a prefix length', async () => {
+    const scene = sceneOf([{ pool: 'dmz' }], `${NEW}/32`, { pool: 'dmz' });
+    assert.match(await adviceIn(scene, `${NEW}/32`), /^Correct the spec/);
+  });
+});

@@ -1,0 +1,111 @@
+/** What the server of the map knows about the past, how it plays it, and what its search finds. */
+import assert from 'node:assert/strict';
+import { answers } from '../../../cli/ui/answers.ts';
+import { Doubts, UNASKED } from '../../../cli/ui/doubts.ts';
+import { Live } from '../../../cli/ui/live.ts';
+import { replay } from '../../../cli/ui/replay.ts';
+import type { SearchAnswer } from '../../../cli/ui/wire.ts';
+import { egressIP, node, Scene, seen, START_MS, synced, where } from '../scene.ts';
+import { logOf, screenAt } from '../stage.ts';
+
+const dmz = { pool: 'dmz' };
+
+async function serve(scene: Scene) {
+  const screen = screenAt(scene.nowMs);
+  const options = { settings: { excluded: undefined }, pastMs: 86_400_000 };
+  const live = new Live(logOf(scene.events), options, screen);
+  await live.load();
+  const get = async (path: string, query: Record<string, string>) =>
+    JSON.parse((await answers[path]?.(live, new URLSearchParams(query), screen.signal)) ?? '');
+  return { live, get, signal: screen.signal };
+}
+
+const twoNodes = (): Scene =>
+  new Scene()
+    .see(synced(), seen(node('worker-1', 1, dmz)), seen(node('worker-2', 2, dmz)))
+    .see(egressIP('web', ['203.0.113.100'], where(dmz)))
+    .publish()
+    .wait(60_000);
+
+describe('the past of the map', () => {
+  it('gives no all-clear for a time before the map has asked the components', async () => {
+    const { get } = await serve(twoNodes());
+    const [at, lose] = [String(START_MS + 30_000), 'node/worker-1'];
+    assert.equal((await get('/api/plan', { lose })).safe, true);
+    assert.equal((await get('/api/plan', { lose, at })).safe, false);
+    assert.equal((await get('/api/map', {})).verdict.fine, true);
+    assert.equal((await get('/api/map', { at })).verdict.fine, false);
+    assert.equal((await get('/api/headroom', { at }))[0].text, 'if Sluice ran, N+1 ok');
+  });
+
+  it('dates a fault from the last good answer, and knows nothing of a long pause', () => {
+    const well = { ...UNASKED, warnings: [] };
+    const down = { ...UNASKED, warnings: ['publisher is down'] };
+    const doubts = new Doubts();
+    doubts.add(1_000, well);
+    doubts.add(3_000, down);
+    doubts.add(5_000, well);
+    doubts.add(600_000, well);
+    assert.deepEqual(
+      [999, 1_000, 1_001, 4_999, 5_000, 300_000, 600_000].map((atMs) => doubts.at(atMs)),
+      [UNASKED, well, down, down, well, UNASKED, well],
+    );
+  });
+
+  it('is played at its speed during trouble, and skips a quiet time', async () => {
+    const scene = twoNodes();
+    const failedMs = scene.nowMs;
+    scene.see(...[1, 2].map((n) => seen(node(`worker-${n}`, n, dmz, { ready: false }))));
+    const { live, signal } = await serve(scene.publish().wait(13_000));
+    const stepFrom = async (fromMs: number): Promise<number> => {
+      for await (const { atMs, complete } of replay(live, fromMs, 1, signal))
+        if (!complete) return atMs - fromMs;
+      return 0;
+    };
+    assert.equal(await stepFrom(failedMs + 1_000), 100);
+    assert.ok((await stepFrom(START_MS + 1_000)) > 50_000);
+  });
+
+  it('has the own figures of a failure that joins an incident', async () => {
+    const scene = twoNodes().see(seen(node('worker-3', 3, dmz)));
+    for (const n of [1, 2])
+      scene
+        .see(seen(node(`worker-${n}`, n, dmz, { ready: false })))
+        .publish()
+        .wait(10_000);
+    const [{ summary, lastSummary }] = (await (await serve(scene)).get('/api/timeline', {}))
+      .incidents;
+    assert.match(summary, /^2 nodes/);
+    assert.match(lastSummary, /^worker-2 was reported NotReady: 1 address moved/);
+  });
+});
+
+describe('the search of the map', () => {
+  const many = Array.from({ length: 20 }, (_, n) => egressIP(`a-web-${n}`, [], where(dmz)));
+  const scene = twoNodes().see(
+    ...many,
+    egressIP('claim.team.web', ['203.0.113.9'], where(dmz)),
+    egressIP('six', ['2001:DB8:0::1'], where(dmz)),
+  );
+  const find = async (text: string): Promise<SearchAnswer> =>
+    (await serve(scene)).get('/api/search', { text });
+
+  for (const [text, on] of [
+    ['web', 'egressip/web'],
+    ['eip/web', 'egressip/web'],
+    ['a-web-7', 'egressip/a-web-7'],
+    ['node/worker-1', 'node/worker-1'],
+    ['sluice why node worker-2', 'node/worker-2'],
+    ['2001:db8:0:0::0001', 'egressip/six/2001:db8::1'],
+    ['203.0.113.100:443', 'egressip/web/203.0.113.100'],
+    ['203.0.113.10', 'address/203.0.113.10'],
+  ] as const)
+    it(`finds ${on} first for "${text}"`, async () => {
+      assert.equal((await find(text)).found[0]?.on, on);
+    });
+
+  it('counts what it has left out', async () => {
+    const { found, more } = await find('a-web');
+    assert.deepEqual([found.length, more], [12, 8]);
+  });
+});
