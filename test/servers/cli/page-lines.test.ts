@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
-import { egressIPObject } from '../../../dev/cluster/objects.ts';
+import { egressIPObject, egressIPs } from '../../../dev/cluster/objects.ts';
 import { hasBrowser, openBrowser, openPage, photograph } from '../../../dev/ui/browser.ts';
 import { openSite, routeNetworks, type Site } from '../../../dev/ui/site.ts';
 import { ask } from '../../cli/direct/ask.ts';
@@ -137,6 +137,29 @@ describe('each line of a command is on the page', function () {
       await assertShown(`lose=${lost}`, panel, ['plan', '--lose', lost]);
     const label = ['node/worker-5', 'tier=gold'];
     await assertShown(`label=${label.join('+')}`, panel, ['plan', '--label', ...label]);
+  });
+
+  it('for the only router of a neighbor, also in the headroom', async () => {
+    await assertShown('lose=node/worker-4', '.plan, .changes', ['plan', '--lose', 'worker-4']);
+    await page.locator('.plan .said.warning', { hasText: 'worker-4' }).waitFor();
+    const { out } = await ask(['status'], { env: site.env, nowMs: Date.now });
+    const lines = [...out.matchAll(/^HEADROOM +(.+)$/gm)].map(([, line = '']) => line);
+    assert.ok(
+      lines.some((line) => line.includes('worker-4')),
+      out,
+    );
+    await page.getByRole('button', { name: 'End the plan' }).click();
+    for (const line of lines) await page.locator('.headroom').getByText(line).waitFor();
+  });
+
+  it('for a reserved address that another controller has assigned', async () => {
+    const egressIP = '10.0.255.255';
+    const object = egressIPObject('reserved', [egressIP], { 'egress-pool': 'partners' });
+    const status = { items: [{ egressIP, node: 'worker-9' }] };
+    await site.cluster.post(egressIPs, { ...object, status });
+    await assertExplained('egressip/reserved', egressIP);
+    for (const panel of ['.chosen', '.troubles'])
+      await page.locator(panel).getByText('is the broadcast address').first().waitFor();
   });
 
   it('also with --all, and on a phone', async () => {

@@ -188,9 +188,7 @@ describeInBrowser('the page of sluice ui', function () {
       const place = to === '' ? page.locator('.foreseen') : card;
       await place.getByText(address, { exact: true }).waitFor();
     }
-    await page
-      .getByText('2 BGP sessions of 1 node would be closed; no session is left in rack-a')
-      .waitFor();
+    await page.getByText('2 BGP sessions of 1 node would be closed.').waitFor();
     assert.equal(await page.getByText('would close').count(), 2);
     await page.getByRole('button', { name: 'End the plan' }).click();
     assert.equal(await page.locator('.planned').count(), 0);
