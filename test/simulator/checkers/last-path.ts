@@ -25,7 +25,9 @@ import type { Simulation } from '../simulation.ts';
 const NAME = 'anytime-last-path';
 
 /** What Sluice wrote before it knew of a death has reached the router by then. */
-const IN_FLIGHT_MS = 30_000;
+const IN_FLIGHT_MS = 15_000;
+/** The probes find a dead router within this time. */
+const MAX_PROBING_MS = 4_000;
 
 export function lastPath(): Checker {
   let routed: readonly string[] = [];
@@ -103,19 +105,17 @@ function isRefusedByPlan({ log }: Simulation, { stored, atMs }: Append): boolean
 
 /** An announcement ends with its edit, so that it excuses no later drain. */
 function isOver(state: Simulation, editedMs: number): boolean {
-  const lagMs = state.shape.routing === 'named' ? 2 * IN_FLIGHT_MS : 600_000;
+  const lagMs = state.shape.routing === 'named' ? 60_000 : 600_000;
   if (state.scheduler.nowMs < Math.max(editedMs, outageEndMs(state)) + lagMs) return false;
   return administratorOf(state).routers.every((node) => isCurrent(state, node));
 }
 
-/** Sluice learns of a dead node from Kubernetes, and of a cut session from frr-k8s' next poll. */
+/** Sluice learns of a dead node from its probes or Kubernetes, and of a cut from the next poll. */
 export function hasPathJustFailed(state: Simulation): boolean {
+  const { nowMs } = state.scheduler;
   const cutMs =
     stepsSoFar(state).findLast(({ kind }) => kind === 'sessions cut')?.atMs ?? -Infinity;
-  const reportedMs = Math.max(
-    administratorOf(state).fleet.lostMs + NOT_READY_AFTER_MS,
-    cutMs + POLL_MS,
-  );
-  const knownMs = Math.max(reportedMs, outageEndMs(state, reportedMs + IN_FLIGHT_MS));
-  return state.scheduler.nowMs <= knownMs + IN_FLIGHT_MS;
+  const noticeMs = state.shape.probing === 'off' ? NOT_READY_AFTER_MS : MAX_PROBING_MS;
+  const knownMs = Math.max(administratorOf(state).fleet.lostMs + noticeMs, cutMs + POLL_MS);
+  return nowMs <= knownMs + IN_FLIGHT_MS;
 }

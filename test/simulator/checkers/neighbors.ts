@@ -2,9 +2,8 @@
  * At any time, by its own table: a neighbor that had two working routers keeps a route. In a cloud
  * all endpoints feed one table, which `last-path.ts` judges.
  */
-import { ROUTES_DELAY_MS } from '../../../core/rollout.ts';
 import type { Checker } from '../checker.ts';
-import { administratorOf, establishedIn, nextHopsAt, stepsSoFar } from '../rollouts/truth.ts';
+import { administratorOf, establishedIn, nextHopsAt } from '../rollouts/truth.ts';
 import { zoneOf } from '../routing/objects.ts';
 import type { Simulation } from '../simulation.ts';
 import { hasPathJustFailed } from './last-path.ts';
@@ -31,15 +30,13 @@ export function neighborsKeepRoutes(): Checker {
 }
 
 function judge(state: Simulation, neighbor: string, before: Table | undefined): Table {
-  const { routers: selected, dead, drained, cut } = administratorOf(state);
+  const { routers: selected, dead, cut } = administratorOf(state);
   const hops = nextHopsAt(state, neighbor);
   const routers = selected
     .filter((node) => hops.has(node) || before?.routers.includes(node))
     .filter((node) => !dead.has(node) && !cut.includes(node) && !cut.includes(neighbor));
   if (before?.hasRoute && hops.size === 0 && isWithdrawnInVain(state, neighbor))
     state.fail(NAME, `a drain has taken the last route of ${neighbor}`);
-  // To drain all routers of a neighbor is to ask for the end of its routes.
-  if (routers.every((node) => drained.has(node))) return { hasRoute: hops.size > 0, routers: [] };
   const isOwed = routers.length > 1;
   if (isOwed && hops.size === 1) state.sometimes('a neighbor kept one of two routes');
   if (isOwed && hops.size === 0 && before?.hasRoute && !hasPathJustFailed(state))
@@ -51,14 +48,8 @@ function judge(state: Simulation, neighbor: string, before: Table | undefined): 
 function isWithdrawnInVain(state: Simulation, neighbor: string): boolean {
   const { routers, drained, settings } = administratorOf(state);
   const zone = settings.zones.find(({ neighbors }) => neighbors.includes(neighbor));
-  const isMeantToStay = routers.some((node) => zoneOf(node) === zone?.name && !drained.has(node));
+  const hasSeveral = routers.filter((node) => zoneOf(node) === zone?.name).length > 1;
   const sessions = establishedIn(state).filter(({ peer }) => peer === neighbor);
   const isWithdrawn = sessions.length > 0 && sessions.every(({ node }) => drained.has(node));
-  return isMeantToStay && isWithdrawn && !hasPathJustFailed(state) && !hasJustGrown(state);
-}
-
-/** A withdrawal that FRR is about to apply was decided before the new router existed. */
-function hasJustGrown(state: Simulation): boolean {
-  const addedMs = stepsSoFar(state).findLast(({ kind }) => kind === 'router added')?.atMs;
-  return state.scheduler.nowMs - (addedMs ?? -Infinity) < ROUTES_DELAY_MS;
+  return hasSeveral && isWithdrawn && !hasPathJustFailed(state);
 }

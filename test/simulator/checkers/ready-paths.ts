@@ -47,7 +47,7 @@ function layer3Prefixes(state: Simulation): readonly string[] {
 /** Remembers since when each key is present, and returns those that Sluice must know of. */
 function lasting() {
   let sinceMs = new Map<string, number>();
-  return (state: Simulation, keys: readonly string[], knownFromMs: number): readonly string[] => {
+  return (state: Simulation, keys: readonly string[], knownFromMs = 0): readonly string[] => {
     const { nowMs } = state.scheduler;
     sinceMs = new Map(keys.map((key) => [key, sinceMs.get(key) ?? nowMs]));
     return keys.filter((key) => nowMs > Math.max(sinceMs.get(key) ?? 0, knownFromMs) + LATE_MS);
@@ -67,7 +67,7 @@ export function readyHasPaths(): Checker {
       if (promised.length > layer2Prefixes(state).length)
         state.sometimes('a Layer3 network was Ready');
       const lacking = promised.filter((prefix) => nextHopsOf(state, prefix).size === 0);
-      for (const prefix of known(state, lacking, outageEndMs(state)))
+      for (const prefix of known(state, lacking))
         state.fail(name, `${prefix} has no route, but its routing is Ready`);
     },
   };

@@ -46,8 +46,6 @@ export class Administrator {
   cut: readonly string[] = [];
   /** Those that it has cut at any time. */
   readonly everCut = new Set<string>();
-  /** Another cluster has as many peers as Sluice allows on an endpoint. */
-  isCrowded = false;
   readonly #state: Simulation;
   readonly #external: ExternalSystems;
   readonly #serverIDs = new Map<RouteServer, string>();
@@ -217,7 +215,6 @@ export class Administrator {
     for (const { id, address } of made.endpoints.slice(0, 2 * this.settings.zones.length))
       for (let host = 200; host < 220; host++)
         region.peer(id, address.replace(/\d+$/, String(host)), { tags });
-    this.isCrowded = true;
     return '20 peers on each endpoint';
   }
 

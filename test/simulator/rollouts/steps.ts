@@ -125,8 +125,9 @@ export function rolloutsOf(seed: number, usual: Shape, draw: Draw): Plan {
     routers,
     cloud: false,
     pageSize: 500,
-    // Probes are most of the work of a seed that has them.
-    probing: draw.chance(0.1) ? 'grpc' : 'off',
+    // The chart has probes on, although they are most of the work of a seed.
+    probing: draw.chance(0.7) ? 'grpc' : 'off',
+    ignoresInquiries: seed % 5 === 4,
     hasIPv6: routing === 'named' && draw.chance(0.25),
     hasLayer3: draw.chance(0.25),
     // This is every second dozen of the seeds, none of which is in a cloud.
