@@ -87,8 +87,8 @@ export const routingMutants: readonly Mutant[] = [
     patches: [
       patch(
         'services/bgp/routers/router-drain.ts',
-        'staying.length > 0 && ',
-        'staying.length === 0 || ',
+        '.filter((node) => verdicts.get(node)?.isSafe)',
+        '',
       ),
     ],
   },
