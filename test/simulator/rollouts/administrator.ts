@@ -44,8 +44,6 @@ export class Administrator {
   readonly history: Settings[] = [];
   /** The node or the neighbors whose sessions a firewall has cut. */
   cut: readonly string[] = [];
-  /** Those that it has cut at any time. */
-  readonly everCut = new Set<string>();
   readonly #state: Simulation;
   readonly #external: ExternalSystems;
   readonly #serverIDs = new Map<RouteServer, string>();
@@ -202,7 +200,6 @@ export class Administrator {
   #cut(ends: readonly string[]): string {
     const { silentPeers } = this.#external;
     this.cut = ends;
-    for (const end of ends) this.everCut.add(end);
     silentPeers.clear();
     for (const end of ends) silentPeers.add(end);
     this.#external.stir();
