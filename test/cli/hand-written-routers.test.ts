@@ -1,20 +1,25 @@
 /** Routers of hand-written BGP follow the rule of Sluice's own, in each command. */
 import assert from 'node:assert/strict';
-import { HOSTNAME } from '../../core/annotations.ts';
+import { HOSTNAME, MANAGED_BY } from '../../core/annotations.ts';
 import { BgpBench } from '../services/bgp/bench.ts';
 import { advertisementsSpec, layer3, putNetwork } from '../services/bgp/networks.ts';
+import { allSessions } from '../services/bgp/ovnk.ts';
 import { changeNode, MINUTE } from '../services/bgp/routed.ts';
 import { drained, headroomOf, planned } from './router-answers.ts';
-import { setDrain } from './router-sites.ts';
+import { benchOf, setDrain } from './router-sites.ts';
 
 const LAYER2 = { topology: 'Layer2', layer2: { role: 'Primary', subnets: ['10.60.0.0/16'] } };
+
+function leafSpec(matchLabels = {}) {
+  const neighbors = [{ address: '192.0.2.254', asn: 65_000, disableMP: true }];
+  const routers = [{ asn: 65_001, neighbors }];
+  return JSON.stringify({ nodeSelector: { matchLabels }, bgp: { routers } });
+}
 
 async function routedByHand(letters: string, network: object = LAYER2) {
   const bench = BgpBench.withNodes(letters);
   for (const name of bench.nodes.keys()) bench.label(name, HOSTNAME, name);
-  const neighbors = [{ address: '192.0.2.254', asn: 65_000, disableMP: true }];
-  const spec = JSON.stringify({ bgp: { routers: [{ asn: 65_001, neighbors }] } });
-  bench.put('FRRConfiguration', 'leaf', { spec });
+  bench.put('FRRConfiguration', 'leaf', { spec: leafSpec() });
   putNetwork(bench, 'gold', network, { export: 'yes' });
   bench.put('RouteAdvertisements', 'legacy', { spec: advertisementsSpec({ export: 'yes' }, {}) });
   await bench.rest();
@@ -57,11 +62,63 @@ describe('a router of hand-written BGP', () => {
     assert.deepEqual(await verdicts(bench), NONE);
   });
 
-  it('can go if a Layer3 network is active only there, and another router is idle', async () => {
-    const bench = await routedByHand('ab', layer3('10.150.0.0/16'));
-    bench.ovnStopped = true;
-    for (const { object, name } of [...bench.objects.values()])
-      if (object === 'FRRConfiguration' && name.endsWith('worker-b')) bench.remove(object, name);
-    assert.deepEqual(await verdicts(bench), ALL);
+  for (const place of ['the same', 'another'])
+    it(`can go with a Layer3 network of its own, beside an idle router of ${place} rack`, async () => {
+      const bench = await routedByHand('ab', layer3('10.150.0.0/16'));
+      if (place === 'another') {
+        bench.put('FRRConfiguration', 'leaf', { spec: leafSpec({ [HOSTNAME]: 'worker-a' }) });
+        bench.put('FRRConfiguration', 'other', { spec: leafSpec({ [HOSTNAME]: 'worker-b' }) });
+        await bench.rest();
+      }
+      bench.ovnStopped = true;
+      for (const { object, name } of [...bench.objects.values()])
+        if (object === 'FRRConfiguration' && name.endsWith('worker-b')) bench.remove(object, name);
+      assert.deepEqual(await verdicts(bench), ALL);
+    });
+});
+
+describe("Sluice's routers, with only a hand-written RouteAdvertisements", () => {
+  async function routedOver(...routers: string[]) {
+    const bench = await benchOf({
+      cloud: '',
+      routers: new Map(routers.map((name) => [name, 'well'])),
+      racks: new Map([['a', ['10.0.1.1']]]),
+      subnets: [],
+      hasLayer3: false,
+      hasTypo: false,
+    });
+    const matchExpressions = [
+      { key: MANAGED_BY, operator: 'Exists' },
+      { key: 'sluice.dev/drained', operator: 'NotIn', values: ['true'] },
+    ];
+    const spec = advertisementsSpec({ export: 'yes' }, { matchExpressions });
+    putNetwork(bench, 'gold', LAYER2, { export: 'yes' });
+    bench.put('RouteAdvertisements', 'legacy', { spec });
+    return bench;
+  }
+
+  /** The routers from which the neighbor has the network, once all is done. */
+  async function nextHops(bench: BgpBench) {
+    await bench.rest();
+    await bench.pass(5 * MINUTE);
+    return allSessions(bench)
+      .filter((session) => bench.works(session) && bench.nodes.get(session.node)?.ready)
+      .filter(({ prefixes }) => prefixes.length > 0)
+      .map(({ node }) => node);
+  }
+
+  for (const routers of [['r1-a'], ['r1-a', 'r2-a']])
+    it(`keep the last route when ${routers.length} of them are drained`, async () => {
+      const bench = await routedOver(...routers);
+      assert.deepEqual(await nextHops(bench), routers);
+      for (const partner of routers.slice(1)) await nextHops(setDrain(bench, partner, true));
+      assert.equal((await drained(bench, ['r1-a'])).isSafe, false);
+      assert.deepEqual(await nextHops(bench), ['r1-a']);
+    });
+
+  it('step in for a partner that dies', async () => {
+    const bench = await routedOver('r1-a', 'r2-a');
+    assert.deepEqual(await nextHops(setDrain(bench, 'r1-a', true)), ['r2-a']);
+    assert.deepEqual(await nextHops(changeNode(bench, 'r2-a', { ready: false })), ['r1-a']);
   });
 });

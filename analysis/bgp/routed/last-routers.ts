@@ -4,7 +4,7 @@ import { isManaged } from '../../../core/annotations.ts';
 import { parseJson } from '../../../core/json.ts';
 import { liesIn } from '../../../core/routing/networks.ts';
 import type { Snapshot } from '../../snapshot.ts';
-import { selectorAt } from '../egress-advertisements.ts';
+import { selectorAt, sourcesOf } from '../egress-advertisements.ts';
 import { advertisedNetworks, type Network } from './networks.ts';
 import { type Offer, offersOf } from './offers.ts';
 import { transportOf } from './transport.ts';
@@ -64,12 +64,13 @@ function routeJudge(
   };
 }
 
-/** The nodes of the FRRConfigurations from which the copies of the network are made. */
+/** The nodes of the FRRConfigurations that the advertisements of the network select. */
 function selectedRouters({ bgp: state }: Snapshot, network: Network): readonly string[] {
-  const names = new Set(network.advertisements.map(({ name }) => name));
-  const copies = [...state.copies.all()].filter(({ advertisements }) => names.has(advertisements));
-  const selectors = [...new Set(copies.map(({ source }) => source))]
-    .flatMap((name) => state.object('FRRConfiguration', name) ?? [])
+  const choices = network.advertisements.map(({ spec }) =>
+    selectorAt(parseJson(spec), 'frrConfigurationSelector'),
+  );
+  const selectors = sourcesOf(state)
+    .filter(({ labels }) => choices.some((choice) => choice.matches(labels)))
     .map(({ spec }) => selectorAt(parseJson(spec), 'nodeSelector'));
   return [...state.nodes]
     .filter(([, labels]) => selectors.some((selector) => selector.matches(labels)))
