@@ -19,6 +19,13 @@ function router(name: string, index: number) {
   return put(NODES, node);
 }
 
+/** The first router loses the label that keeps egress IPs off it. */
+export function admitFirstRouter({ watched }: Timeline): void {
+  const node = nodeObject('router-0', 'router-0', 100);
+  Object.assign(node.metadata, { resourceVersion: '1000' });
+  watched.observe(put(NODES, node));
+}
+
 interface Layout {
   readonly egressNodes?: number;
   readonly routers?: number;
