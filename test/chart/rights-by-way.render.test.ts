@@ -23,6 +23,7 @@ const needed: Readonly<Record<Written, readonly string[]>> = {
     ...['cudnbgpconfigs', 'cudnbgproutings', 'bgpcloudconfigurations', 'bgproutings'].flatMap(
       (plural) => [plural, `${plural}/status`],
     ),
+    'bgpsessionstates',
     'clusteruserdefinednetworks',
     'frrconfigurations',
     'machines',

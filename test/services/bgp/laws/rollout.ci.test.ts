@@ -89,10 +89,17 @@ describe('an edit with new neighbors', () => {
       await f.config(edited(edit)).rest();
       for (const [at, peer] of newPeers.entries()) {
         const down = letters.filter((letter) => !upIn(f).includes(letter));
-        assert.deepEqual(down, needsTurns(edit) ? [letters[at]] : [], JSON.stringify(edit));
+        // The last router has waited so long that it is back at its old neighbors.
+        const isWaiting = needsTurns(edit) && peer !== newPeers.at(-1);
+        assert.deepEqual(down, isWaiting ? [letters[at]] : [], JSON.stringify(edit));
         f.silentPeers.delete(peer);
         await f.rest();
         await f.pass(300_000);
+      }
+      if (needsTurns(edit)) {
+        for (const peer of peersIn(f)) if (!newPeers.includes(peer)) f.silentPeers.add(peer);
+        await f.rest();
+        await f.pass(600_000);
       }
       assert.deepEqual(peersIn(f), newPeers);
       assert.equal(f.configState().phase, 'Ready');
