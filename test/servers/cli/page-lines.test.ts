@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
+import { claimObject } from '../../../dev/cluster/claim-objects.ts';
 import { egressIPObject, egressIPs } from '../../../dev/cluster/objects.ts';
 import { hasBrowser, openBrowser, openPage, photograph } from '../../../dev/ui/browser.ts';
 import { openSite, routeNetworks, type Site } from '../../../dev/ui/site.ts';
@@ -22,7 +23,7 @@ const cases: readonly (readonly [
   ['web', ['10.0.20.10'], dmz],
   ['partial', ['10.0.20.11'], dmz, { trafficSelector: { matchLabels: { to: 'partners' } } }],
   ['twelve', twelve, { pair: 'yes' }],
-  ['six', ['10.0.20.12', '2001:db8::12'], dmz],
+  ['six', ['10.0.20.12', '2001:db8::12'], { stack: 'dual' }],
   ['empty', [], dmz],
   ['repeats', ['10.0.20.10'], dmz],
   ['own', ['10.0.0.1'], dmz],
@@ -89,7 +90,8 @@ describe('each line of a command is on the page', function () {
     [site, browser] = await Promise.all([openSite(), openBrowser()]);
     const { cluster, system } = site;
     await routeNetworks(site);
-    await cluster.node('dual', { labels: dmz, ipv6: '2001:db8::10/64' });
+    await cluster.node('dual', { labels: { stack: 'dual' }, ipv6: '2001:db8::10/64' });
+    await cluster.label('worker-9', { stack: 'dual' });
     for (const node of ['worker-2', 'worker-3']) await cluster.label(node, { pair: 'yes' });
     for (const name of [...cases.map(([one]) => one), 'unselected'])
       await system.create({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
@@ -100,7 +102,7 @@ describe('each line of a command is on the page', function () {
       await cluster.api.apply({ ...object, spec });
       if (name === 'web') await cluster.untilAssigned(name, / on /);
     }
-    await cluster.untilAssigned('twelve', / on .* on /);
+    for (const name of ['twelve', 'six']) await cluster.untilAssigned(name, / on .* on /);
     await cluster.setReady(cluster.nodeOf('web', '10.0.20.10'), false);
     await system.untilIdle();
     page = await openPage(browser, site.url, []);
@@ -152,11 +154,19 @@ describe('each line of a command is on the page', function () {
     for (const line of lines) await page.locator('.headroom').getByText(line).waitFor();
   });
 
+  it('for a near miss that does not exist, which leads to its claim', async () => {
+    const spec = { range: 'dmz', podSelector: {} };
+    await site.cluster.api.apply(claimObject('unselected', 'web', spec));
+    await assertExplained('namespace/unselected');
+    await page.locator('.chosen').getByRole('button', { name: 'claim.unselected.web' }).click();
+    await page.locator('.chosen').getByText('no EgressIPRange dmz').first().waitFor();
+  });
+
   it('for a reserved address that another controller has assigned', async () => {
     const egressIP = '10.0.255.255';
     const object = egressIPObject('reserved', [egressIP], { 'egress-pool': 'partners' });
     const status = { items: [{ egressIP, node: 'worker-9' }] };
-    await site.cluster.post(egressIPs, { ...object, status });
+    await site.system.plane.builtIn.call('POST', egressIPs, { ...object, status });
     await assertExplained('egressip/reserved', egressIP);
     for (const panel of ['.chosen', '.troubles'])
       await page.locator(panel).getByText('is the broadcast address').first().waitFor();

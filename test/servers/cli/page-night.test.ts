@@ -1,6 +1,7 @@
 /** The page during a long night: many tabs, links, clocks and the slider. */
 import assert from 'node:assert/strict';
 import type { Browser, Page } from 'playwright-core';
+import { claimObject } from '../../../dev/cluster/claim-objects.ts';
 import { hasBrowser, openBrowser, openPage, photograph } from '../../../dev/ui/browser.ts';
 import { openSite, type Site, startUi } from '../../../dev/ui/site.ts';
 import { lacks } from '../../lacks.ts';
@@ -145,6 +146,21 @@ describe('the page of sluice ui, through a night', function () {
     await photograph(page, 'gold');
     await site.cluster.label('worker-6', { tier: 'gold' });
     await site.cluster.untilAssigned('gold', /on worker-6/);
+  });
+
+  it('opens at Enter what the command would explain', async () => {
+    await site.cluster.api.apply(claimObject('default', 'web', { range: 'dmz', podSelector: {} }));
+    await visit('');
+    await sees('RangeNotFound', '.troubles');
+    for (const [text, answer] of [
+      ['web', '10.0.20.10 of web is on'],
+      ['default/web', 'no EgressIPRange dmz'],
+      ['namespace/default', 'Namespace default is selected'],
+    ] as const) {
+      await page.getByRole('searchbox').fill(text);
+      await page.keyboard.press('Enter');
+      await sees(answer, '.chosen');
+    }
   });
 
   it('marks the nodes of a lost zone in any grouping, and survives a label that goes', async () => {
