@@ -172,6 +172,16 @@ describe('the page of sluice ui, through a night', function () {
     assert.notEqual(await page.locator('.map select').inputValue(), '');
   });
 
+  it('breaks no line of a panel inside a flag', async () => {
+    await visit('on=egressip/web');
+    const flag = page.locator('.chosen').getByText('--from', { exact: true });
+    await flag.waitFor();
+    for (let width = 320; width < 440; width += 8) {
+      await page.setViewportSize({ width, height: 700 });
+      assert.equal(await flag.evaluate((own) => own.getClientRects().length), 1, `${width} px`);
+    }
+  });
+
   it('keeps the panel at Esc in the search, and Play beside it on a phone', async () => {
     await visit('on=node/worker-1');
     await sees('worker-1 works');
