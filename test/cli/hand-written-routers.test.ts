@@ -10,8 +10,8 @@ import { benchOf, setDrain } from './router-sites.ts';
 
 const LAYER2 = { topology: 'Layer2', layer2: { role: 'Primary', subnets: ['10.60.0.0/16'] } };
 
-function leafSpec(matchLabels = {}) {
-  const neighbors = [{ address: '192.0.2.254', asn: 65_000, disableMP: true }];
+function leafSpec(matchLabels = {}, addresses = ['192.0.2.254']) {
+  const neighbors = addresses.map((address) => ({ address, asn: 65_000, disableMP: true }));
   const routers = [{ asn: 65_001, neighbors }];
   return JSON.stringify({ nodeSelector: { matchLabels }, bgp: { routers } });
 }
@@ -62,18 +62,25 @@ describe('a router of hand-written BGP', () => {
     assert.deepEqual(await verdicts(bench), NONE);
   });
 
-  for (const place of ['the same', 'another'])
-    it(`can go with a Layer3 network of its own, beside an idle router of ${place} rack`, async () => {
+  for (const [title, neighbors, expected] of [
+    ['can go beside an idle router of the same rack', undefined, ALL],
+    ['can go beside an idle router of another rack', ['192.0.2.253'], ALL],
+    ['cannot go beside an idle node without a neighbor', [], NONE],
+    ['cannot go beside an idle router of the other family', ['2001:db8::1'], NONE],
+  ] as const)
+    it(`with a Layer3 network that is active only there ${title}`, async () => {
       const bench = await routedByHand('ab', layer3('10.150.0.0/16'));
-      if (place === 'another') {
+      if (neighbors !== undefined) {
+        const spec = leafSpec({ [HOSTNAME]: 'worker-b' }, [...neighbors]);
         bench.put('FRRConfiguration', 'leaf', { spec: leafSpec({ [HOSTNAME]: 'worker-a' }) });
-        bench.put('FRRConfiguration', 'other', { spec: leafSpec({ [HOSTNAME]: 'worker-b' }) });
+        bench.put('FRRConfiguration', 'other', { spec });
         await bench.rest();
+        await bench.pass(5 * MINUTE);
       }
       bench.ovnStopped = true;
       for (const { object, name } of [...bench.objects.values()])
         if (object === 'FRRConfiguration' && name.endsWith('worker-b')) bench.remove(object, name);
-      assert.deepEqual(await verdicts(bench), ALL);
+      assert.deepEqual(await verdicts(bench), expected);
     });
 });
 

@@ -1,12 +1,11 @@
 /** Which routers a network with hand-written BGP cannot lose. No config names its neighbors. */
 import { familyOf } from '../../../core/address.ts';
 import { isManaged } from '../../../core/annotations.ts';
-import { parseJson } from '../../../core/json.ts';
 import { liesIn } from '../../../core/routing/networks.ts';
 import type { Snapshot } from '../../snapshot.ts';
-import { selectorAt, sourcesOf } from '../egress-advertisements.ts';
 import { advertisedNetworks, type Network } from './networks.ts';
 import { type Offer, offersOf } from './offers.ts';
+import { possibleSenders } from './possible-senders.ts';
 import { transportOf } from './transport.ts';
 
 /** The networks whose routing no running bgp predicts. */
@@ -27,7 +26,7 @@ export function handWrittenJudge(snapshot: Snapshot): Judge {
     return [...families].map((family) => {
       const leadsThere = ({ prefix }: Offer): boolean =>
         familyOf(prefix) === family && (isEvpn || liesIn(network.cidrs, prefix));
-      return routeJudge(snapshot, network, leadsThere);
+      return routeJudge(snapshot, network, family, leadsThere);
     });
   });
   return (lost) => [...new Set(judges.flatMap((judge) => judge(lost)))];
@@ -36,6 +35,7 @@ export function handWrittenJudge(snapshot: Snapshot): Judge {
 function routeJudge(
   snapshot: Snapshot,
   network: Network,
+  family: number,
   leadsThere: (offer: Offer) => boolean,
 ): Judge {
   const { drained, notReady, frrFailures } = snapshot.bgp;
@@ -59,20 +59,7 @@ function routeJudge(
     // With dynamic allocation, a router gets its Layer3 route only together with a pod.
     const active = new Set(offersBy(() => true).map(({ node }) => node));
     const isIdle: NodeTest = (node) => stays(node) && !active.has(node);
-    if (network.isLayer3 && selectedRouters(snapshot, network).some(isIdle)) return [];
+    if (network.isLayer3 && possibleSenders(snapshot, network, family).some(isIdle)) return [];
     return [...sendersAmong((node) => lost.has(node))];
   };
-}
-
-/** The nodes of the FRRConfigurations that the advertisements of the network select. */
-function selectedRouters({ bgp: state }: Snapshot, network: Network): readonly string[] {
-  const choices = network.advertisements.map(({ spec }) =>
-    selectorAt(parseJson(spec), 'frrConfigurationSelector'),
-  );
-  const selectors = sourcesOf(state)
-    .filter(({ labels }) => choices.some((choice) => choice.matches(labels)))
-    .map(({ spec }) => selectorAt(parseJson(spec), 'nodeSelector'));
-  return [...state.nodes]
-    .filter(([, labels]) => selectors.some((selector) => selector.matches(labels)))
-    .map(([node]) => node);
 }
