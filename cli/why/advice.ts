@@ -50,7 +50,8 @@ function adviceOf(explanation: Explanation): readonly Words[] {
   }
   if (together.length > 0 && together.every(isHarmless)) return jointAdvice(together);
   if (nodes.length === 0) return [];
-  return [newNodeText(explanation, reason), ...edit, ...costlyAdvice(remedies)];
+  const costly = together.length > 0 ? costlyJointAdvice(together) : costlyAdvice(remedies);
+  return [newNodeText(explanation, reason), ...edit, ...costly];
 }
 
 function correctionText({ text, nodes }: SelectorCorrection): string {
@@ -95,9 +96,20 @@ function labelCommand(remedies: readonly Remedy[]): readonly Words[] {
   return [words`To label ${which}, run: ${command(choices[0][1], choices)}`];
 }
 
-function jointAdvice(together: readonly Remedy[]): readonly Words[] {
+function neededText(together: readonly Remedy[]): string {
   const changes = together.map(({ name, change }) => `${name} ${change}`);
-  const needed = `${count(together.length, 'thing')} are needed: ${changes.join(', and ')}.`;
+  return `${count(together.length, 'thing')} are needed: ${changes.join(', and ')}.`;
+}
+
+const losersOf = (remedies: readonly Remedy[], separator: string): string =>
+  list([...new Set(remedies.flatMap(({ takesFrom }) => takesFrom))], MAX_NAMED, separator);
+
+const costlyJointAdvice = (together: readonly Remedy[]): readonly Words[] => [
+  `At the cost of ${losersOf(together, ' and ')}, ${neededText(together)}`,
+];
+
+function jointAdvice(together: readonly Remedy[]): readonly Words[] {
+  const needed = neededText(together);
   const commands = together.filter(({ labels }) => labels !== undefined).map(labelling);
   if (commands.length === 0) return [needed];
   return [needed, words`To set the labels, run: ${command(commands.join(' && '))}`];
@@ -108,11 +120,7 @@ function costlyAdvice(remedies: readonly Remedy[]): readonly Words[] {
   const spares = remedies.filter(({ labels }) => labels !== undefined);
   const mildest = spares.length > 0 ? spares : remedies;
   if (mildest.length === 0) return [];
-  const losers = list(
-    [...new Set(mildest.flatMap(({ takesFrom }) => takesFrom))],
-    MAX_NAMED,
-    ' or ',
-  );
+  const losers = losersOf(mildest, ' or ');
   const cost = `At the cost of ${losers}, it would be placed if: ${alternatives(mildest)}.`;
   return [cost, ...labelCommand(mildest)];
 }

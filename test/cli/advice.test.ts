@@ -1,6 +1,7 @@
 /** The advice for an address without a node helps, and takes nothing from a working tenant. */
 import assert from 'node:assert/strict';
 import type { Labels } from '../../core/annotations.ts';
+import { BgpBench } from '../services/bgp/bench.ts';
 import { ask } from './direct/ask.ts';
 import { egressIP, node, Scene, seen, synced, where } from './scene.ts';
 import { logOf } from './stage.ts';
@@ -60,6 +61,32 @@ describe('the advice for an address without a node', () => {
     const zone = 'topology.kubernetes.io/zone';
     const scene = sceneOf([{ pool: 'dmz', [zone]: 'north' }], NEW, { [zone]: 'far-away' });
     assert.doesNotMatch(await adviceIn(scene), /kubectl label/);
+  });
+
+  it('has no command that invents a zone', async () => {
+    const scene = sceneOf([{ pool: 'dmz' }, {}], NEW, { 'topology.kubernetes.io/zone': 'south' });
+    assert.doesNotMatch(await adviceIn(scene), /kubectl label/);
+  });
+
+  it('has no command that takes a router from a hand-written FRRConfiguration', async () => {
+    const scene = sceneOf([{ pool: 'dmz' }, { pool: 'routers' }], NEW, { pool: 'partners' });
+    const spec = JSON.stringify({ nodeSelector: { matchLabels: { pool: 'routers' } } });
+    const bench = BgpBench.withNodes('');
+    const observed = bench.put('FRRConfiguration', 'leaf', { spec });
+    const served = bench.log.flatMap(({ event }) => (event.kind === 'KindObserved' ? event : []));
+    scene.see(...served, { kind: 'ObjectObserved', observed });
+    const advice = await adviceIn(scene);
+    assert.match(advice, /^At the cost of .*BGP routing/m);
+    assert.doesNotMatch(advice, /kubectl label/);
+  });
+
+  it('names the cost if only several changes together would help', async () => {
+    const [dmz, last] = [{ pool: 'dmz' }, '203.0.113.102'];
+    const scene = sceneOf([dmz, dmz, dmz], NEW, { pool: 'partners' });
+    scene.see(egressIP('new', [NEW, last], where({ pool: 'partners' })));
+    const advice = await adviceIn(scene, last);
+    assert.match(advice, /^At the cost of .*EgressIP web, 2 things are needed: worker-\d gets /m);
+    assert.doesNotMatch(advice, /kubectl label/);
   });
 
   for (const [title, address] of [
