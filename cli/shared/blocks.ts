@@ -111,6 +111,12 @@ function tableText({ heads, rows, isIndented }: Table, screen: Screen | undefine
   });
 }
 
+/** The sentences as plain text, without the warnings about the components. */
+export const sentenceTexts = (blocks: readonly Block[]): readonly string[] =>
+  blocks
+    .flatMap((block) => (block.kind === 'sentence' ? plainText(block.parts) : []))
+    .filter((text) => !text.startsWith('WARNING'));
+
 /** Writes an answer for people. */
 export function writeBlocks(terminal: Terminal, blocks: readonly Block[]): void {
   if (terminal.draw === undefined) writeText(terminal, textOfBlocks(blocks, terminal));

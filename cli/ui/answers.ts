@@ -2,7 +2,7 @@
 import { history } from '../history/history.ts';
 import { targetOf } from '../history/target.ts';
 import { plan } from '../plan/plan.ts';
-import { type Block, plainText, sentence, textOfBlocks } from '../shared/blocks.ts';
+import { type Block, sentence, sentenceTexts, textOfBlocks } from '../shared/blocks.ts';
 import type { Readable } from '../shared/read.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { why } from '../why/why.ts';
@@ -31,12 +31,14 @@ export const answers: Readonly<Record<string, Answer>> = {
   },
   '/api/why': async (live, query, signal) => {
     const [target, address] = [query.get('target') ?? '', query.get('address') ?? undefined];
-    const ask = { target, address, all: query.has('all'), settings: live.settings };
+    const hasSentences = query.has('sentences');
+    const ask = { target, address, hasSentences, all: query.has('all'), settings: live.settings };
     const run = (output: 'text' | 'json'): Promise<Printed> =>
       printed(live, query, signal, (log, terminal) => why(log, { ...ask, output }, terminal));
     if (query.has('blocks')) return JSON.stringify({ blocks: (await run('text')).blocks });
     const { text } = await run('json');
-    return query.has('sentences') ? withFields(text, sentencesOf(await run('text'))) : text;
+    // In a list of addresses, each record already has its own sentences.
+    return hasSentences && !text.startsWith('[') ? withSentences(text, await run('text')) : text;
   },
   '/api/namespaces': async (live, query, signal) =>
     JSON.stringify(await findNamespaces(logAt(live, query), query.get('text') ?? '', signal)),
@@ -50,7 +52,7 @@ export const answers: Readonly<Record<string, Answer>> = {
     const ask = { ...changes, files: [], output: 'json', settings: live.settings } as const;
     const found = await printed(live, query, signal, (log, terminal) => plan(log, ask, terminal));
     if (query.has('blocks')) return withFields(found.text, { blocks: found.blocks });
-    return query.has('sentences') ? withFields(found.text, sentencesOf(found)) : found.text;
+    return query.has('sentences') ? withSentences(found.text, found) : found.text;
   },
   '/api/history': async (live, query, signal) => {
     const target = targetOf(query.get('object') ?? '');
@@ -95,19 +97,11 @@ async function printed(
   return { text: written.join(''), blocks };
 }
 
-function sentencesOf({ blocks }: Printed): { readonly sentences: readonly string[] } {
-  const texts = blocks.flatMap((block) =>
-    block.kind === 'sentence' ? plainText(block.parts) : [],
-  );
-  return { sentences: texts.filter((text) => !text.startsWith('WARNING')) };
-}
+const withFields = (json: string, fields: object): string =>
+  JSON.stringify({ ...JSON.parse(json), ...fields });
 
-/** Adds the fields to a record, or to each record of a list. */
-function withFields(json: string, fields: object): string {
-  const value = JSON.parse(json) as object;
-  const extended = (record: object): object => ({ ...record, ...fields });
-  return JSON.stringify(Array.isArray(value) ? value.map(extended) : extended(value));
-}
+const withSentences = (json: string, { blocks }: Printed): string =>
+  withFields(json, { sentences: sentenceTexts(blocks) });
 
 /** The decisions that took addresses from a node get the room that its own events leave. */
 function lastOfNode(lines: readonly string[]): readonly string[] {

@@ -1,5 +1,6 @@
 /** The HTTP server of `sluice ui`: the page, JSON, and streams of updates. It only reads. */
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { createServer, type IncomingMessage, type Server, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 import type { Duplex, Writable } from 'node:stream';
 import { exit, Failure } from '../shared/failure.ts';
 import { answers } from './answers.ts';
@@ -71,14 +72,25 @@ export function serverOf(live: Live, page: Page, access: Access, signal: AbortSi
     acceptSocket(request, socket);
     return stream(live, play, socketSink(socket, live), signal);
   };
-  const server = createServer((request, response) => {
+  const serve = (request: IncomingMessage, response: ServerResponse): void => {
     for (const [name, value] of Object.entries(securityHeaders)) response.setHeader(name, value);
     answer(request, response).catch((error: unknown) => fail(response, error));
-  });
-  return server.on('upgrade', (request, socket) => {
+  };
+  return createServer(serve).on('upgrade', (request, socket) => {
     socket.on('error', () => socket.destroy());
-    upgrade(request, socket).catch(() => socket.destroy());
+    const isWebSocket = request.headers.upgrade?.toLowerCase() === 'websocket';
+    if (isWebSocket) upgrade(request, socket).catch(() => socket.destroy());
+    else serve(request, lastResponseOn(request.socket, request));
   });
+}
+
+/** Node gives up the socket for any offer of another protocol, such as that of HTTP/2. */
+function lastResponseOn(socket: Socket, request: IncomingMessage): ServerResponse {
+  const response = new ServerResponse(request);
+  response.shouldKeepAlive = false;
+  response.assignSocket(socket);
+  socket.resume().once('end', () => socket.destroy());
+  return response.once('finish', () => socket.destroySoon());
 }
 
 function send(response: ServerResponse, status: number, type: string, text: string): void {

@@ -6,6 +6,8 @@ import { addressIn, explainedKinds, parseObjectName } from '../shared/object-nam
 import type { Pod } from './pod.ts';
 
 export interface WhyAsk {
+  /** Each record of an address also gets the sentences of its text. */
+  readonly hasSentences?: boolean;
   readonly target: string;
   readonly address: string | undefined;
   /** The pod that the target names, as the cluster has it. */

@@ -141,6 +141,25 @@ describe('the server of sluice ui', () => {
     assert.match(answer.sentences[0] ?? '', /^worker-1 works and has 1 address/);
   });
 
+  it('gives each address only its own sentences', async () => {
+    const [first] = (await json('/api/why?target=web&sentences')) as { sentences: string[] }[];
+    const heads = first?.sentences.filter((text) => /^\S+ of web is on/.test(text));
+    assert.deepEqual(
+      heads?.map((text) => text.split(' ')[0]),
+      [IP],
+    );
+  });
+
+  it('answers a client that offers HTTP/2 as any other', async () => {
+    const headers = { authorization: `Bearer ${token}`, connection: 'Upgrade', upgrade: 'h2c' };
+    const map = await get('/api/map', headers);
+    assert.deepEqual([map.statusCode, map.headers['cache-control']], [200, 'no-store']);
+    assert.deepEqual(JSON.parse(await textOf(map)), await json('/api/map'));
+    const live = await get('/api/live', headers);
+    assert.match(String((await once(live, 'data'))[0]), /^data: /);
+    live.destroy();
+  });
+
   it('answers why and plan as the commands do', async () => {
     const command = screenAt(pastMs);
     const about = { target: 'web', address: IP, output: 'json', all: false, settings } as const;
