@@ -63,6 +63,8 @@ export interface Problem {
   /** The EgressIPs and nodes that it concerns, for commands that are asked about some. */
   readonly egressIPs?: readonly string[];
   readonly nodes?: readonly string[];
+  /** The BGP neighbors that it concerns. */
+  readonly neighbors?: readonly string[];
   /** `NAMESPACE/NAME` of the pods that it concerns, where they are known. */
   readonly pods?: readonly string[];
   /** In milliseconds since 1970; absent = not known. */

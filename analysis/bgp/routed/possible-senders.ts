@@ -21,15 +21,16 @@ interface Source {
   readonly sessions: () => readonly Session[];
 }
 
-const sourcesBySnapshot = new WeakMap<Snapshot, readonly Source[]>();
+/** A snapshot that follows the log makes a new state after each event. */
+const sourcesByState = new WeakMap<Snapshot['bgp'], readonly Source[]>();
 
 export function* possibleSenders(
   snapshot: Snapshot,
   network: Network,
   family: number,
 ): Generator<string, undefined> {
-  const sources = sourcesBySnapshot.get(snapshot) ?? readSources(snapshot);
-  sourcesBySnapshot.set(snapshot, sources);
+  const sources = sourcesByState.get(snapshot.bgp) ?? readSources(snapshot);
+  sourcesByState.set(snapshot.bgp, sources);
   const carries = vrfTestFor(snapshot, network);
   for (const advertisements of network.advertisements) {
     const spec = parseJson(advertisements.spec);
