@@ -67,8 +67,9 @@ async function assertAgrees(
   title: string,
   pages: readonly [planning: Page, plain: Page],
   expect: () => Promise<Answers>,
+  playsMs = 0,
 ): Promise<Answers> {
-  for (const endMs = Date.now() + MAX_WAIT_MS; ; await sleep(100)) {
+  for (const endMs = Date.now() + playsMs + MAX_WAIT_MS; ; await sleep(100)) {
     const [expected, shown] = [await expect(), await pageAnswers(...pages)];
     if (isDeepStrictEqual(shown, expected)) return expected;
     if (Date.now() > endMs) assert.deepEqual(shown, expected, `seed ${SEED}, after "${title}"`);
@@ -140,7 +141,10 @@ for (const way of ['ask', 'assist'] as const)
       const before = await site.system.untilIdle(2_000);
       for (const page of pages) page.on('request', (one) => requests.push(one.url()));
       await sleep(REST_MS);
-      assert.deepEqual(await site.system.writeCounts(), before);
+      // Two routers are still drained, so Sluice goes on asking for their sessions.
+      const inquiries = { bgpsessionstates: 0 };
+      const after = await site.system.writeCounts();
+      assert.deepEqual({ ...after, ...inquiries }, { ...before, ...inquiries });
       assert.deepEqual(requests, []);
       await Promise.all(pages.map((one) => one.close()));
     });
@@ -155,8 +159,10 @@ for (const way of ['ask', 'assist'] as const)
         await page.getByRole('button', { name: 'Play' }).click();
       }
       for (const { title, atMs, answers } of past) {
+        // During trouble, playback takes as long as the step did.
+        const playsMs = atMs - player.untilMs;
         player.untilMs = atMs + 1;
-        await assertAgrees(`${title}, played`, played, async () => answers);
+        await assertAgrees(`${title}, played`, played, async () => answers, playsMs);
       }
       const [page] = played;
       await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
