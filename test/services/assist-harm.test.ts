@@ -1,6 +1,7 @@
 /** Assist keeps or returns a label wherever its removal would cost an address its node. */
 import assert from 'node:assert/strict';
-import { EGRESS_ASSIGNABLE } from '../../core/annotations.ts';
+import { EGRESS_ASSIGNABLE, RETRY } from '../../core/annotations.ts';
+import { property } from '../../core/json.ts';
 import { EGRESSIPS, NODES } from '../../core/kinds.ts';
 import { assistWorld, labelsIn, notesIn, reasonsIn, select, startBoth } from '../worlds/assist.ts';
 import { assertVerified } from '../worlds/verify.ts';
@@ -100,6 +101,19 @@ describe('assist beside a controller that assigns less than Sluice would', () =>
       await world.stop();
       assert.equal(world.writes.length, 3, `reminders until the end of the ${life} life`);
     }
+  });
+
+  it('repeats a reminder that a restore takes back, but not without end', async () => {
+    await world.builtIn.stop();
+    world.patch(WEB, { status: { items: [] } });
+    await world.advance(100_000);
+    const areRepeated: boolean[] = [];
+    for (let restore = 0; restore < 4; restore++) {
+      world.patch(WEB, { metadata: { annotations: { [RETRY]: null } } });
+      await world.advance(10_000);
+      areRepeated.push(property(world.annotationsOf('web'), RETRY) !== undefined);
+    }
+    assert.deepEqual(areRepeated, [true, true, true, false]);
   });
 
   it('leaves a dead node its label beside a joining node', async () => {

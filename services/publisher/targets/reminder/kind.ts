@@ -14,8 +14,13 @@ import { type Step, type Target, Writes } from '../../state/target.ts';
 /** After the decision. If these do not help, more would not. */
 const AFTER_MS: readonly number[] = [3_000, 15_000, 60_000];
 
+/** A tool that keeps removing the annotation must not cause endless writes. */
+const MAX_REPEATS: number = 3;
+
 interface Reminder extends Target {
   readonly uid: string;
+  /** So often its annotation was taken back, as by a restore of etcd. */
+  repeats: number;
   decidedMs: number;
   /** The annotation follows the time on the log, which is the same for each reader. */
   statedAtMs: number;
@@ -29,13 +34,15 @@ interface Own {
   readonly reminders: Map<string, Reminder>;
   /** By the name of an EgressIP: its annotation, as last observed or written. */
   readonly reminded: Map<string, string>;
+  /** The same, only as observed. It goes back only if somebody has undone a write. */
+  readonly seenReminders: Map<string, string>;
 }
 
 type State = SharedState & Own;
 
 export const reminderKind: TargetKind<Own, State, Reminder, ReminderStep> = {
   names: ['reminder'],
-  initialState: () => ({ reminders: new Map(), reminded: new Map() }),
+  initialState: () => ({ reminders: new Map(), reminded: new Map(), seenReminders: new Map() }),
   apply,
   targets: ({ reminders }) => reminders.values(),
   next(state, target) {
@@ -61,11 +68,12 @@ export const reminderKind: TargetKind<Own, State, Reminder, ReminderStep> = {
 
 function apply(state: State, { event, atMs, statedAtMs = atMs }: StoredEvent): void {
   const { reminders, reminded } = state;
-  if (event.kind === 'EgressIPObserved') {
-    const value = event.egressIP.annotations[RETRY];
-    if (value !== undefined) reminded.set(event.egressIP.name, value);
+  if (event.kind === 'EgressIPObserved')
+    observe(state, event.egressIP.name, event.egressIP.annotations[RETRY] ?? '');
+  if (event.kind === 'EgressIPDeleted') {
+    reminded.delete(event.name);
+    state.seenReminders.delete(event.name);
   }
-  if (event.kind === 'EgressIPDeleted') reminded.delete(event.name);
   if (event.kind === 'EgressIPForgotten') reminders.delete(event.name);
   if (event.kind !== 'EgressIPDecided') return;
   const { name, uid, refusals } = event;
@@ -76,6 +84,18 @@ function apply(state: State, { event, atMs, statedAtMs = atMs }: StoredEvent): v
   target.decidedMs = atMs;
   target.statedAtMs = statedAtMs;
   reminders.set(name, target);
+  state.enqueue(target);
+}
+
+/** `value` is '' for an EgressIP without the annotation. */
+function observe(state: State, name: string, value: string): void {
+  const { reminders, reminded, seenReminders } = state;
+  const isTakenBack = value < (seenReminders.get(name) ?? '');
+  if (value === '') seenReminders.delete(name);
+  else for (const known of [seenReminders, reminded]) known.set(name, value);
+  const target = reminders.get(name);
+  if (!isTakenBack || target === undefined || target.repeats++ >= MAX_REPEATS) return;
+  reminded.delete(name);
   state.enqueue(target);
 }
 
@@ -93,6 +113,7 @@ function reminderOf(name: string, uid: string): Reminder {
     writeClass: 'claim',
     isObserved: true,
     retries: [writes.retry],
+    repeats: 0,
     decidedMs: 0,
     statedAtMs: 0,
   };
