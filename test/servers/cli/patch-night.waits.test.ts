@@ -1,8 +1,10 @@
 /** The manual's loop runs with exactly the manual's role, and no neighbor loses its route. */
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { parse } from 'yaml';
+import { HOST_CIDRS, NODE_SUBNETS, PRIMARY_IFADDR } from '../../../core/annotations.ts';
 import { config, namespace, node, routing } from '../../../dev/cluster/bgp-objects.ts';
 import { type BgpSystem, openBgpSystem } from '../../../dev/cluster/bgp-system.ts';
 import { run } from '../../../dev/controlplane/helm.ts';
@@ -11,6 +13,7 @@ import { kubeconfigOf } from '../../../dev/controlplane/rights.ts';
 import { sluiceProgram } from '../../../dev/controlplane/services.ts';
 import { findTools } from '../../../dev/controlplane/tools.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
+import { frrDaemonSet } from '../../../dev/emulators/frrk8s/objects.ts';
 import { documentedBlock } from '../../e2e/documented.ts';
 import { afterEachTest, steps } from '../../hooks.ts';
 
@@ -22,7 +25,14 @@ const ROUTERS = ['a1', 'a2', 'b1', 'b2'];
 function router(name: string) {
   const { metadata, ...rest } = node(name.slice(0, 1));
   const labels = { ...(metadata as { labels?: object }).labels, 'kubernetes.io/hostname': name };
-  return { ...rest, metadata: { ...metadata, name, labels } };
+  const number = ROUTERS.indexOf(name) + 2;
+  const cidr = `127.65.0.${number}/32`;
+  const annotations = {
+    [PRIMARY_IFADDR]: JSON.stringify({ ipv4: cidr }),
+    [HOST_CIDRS]: JSON.stringify([cidr]),
+    [NODE_SUBNETS]: JSON.stringify({ default: [`127.66.${number}.0/24`] }),
+  };
+  return { ...rest, metadata: { ...metadata, name, labels, annotations } };
 }
 
 describe('a patch night without a person', function () {
@@ -83,8 +93,10 @@ describe('a patch night without a person', function () {
 
   before(async () => {
     folder = temporaryFolder();
-    const frr = { answers: (session: { node: string }) => !booting.has(session.node) };
-    system = await openBgpSystem({ nodes: false, frr });
+    const answers = (session: { node: string }) => !booting.has(session.node);
+    system = await openBgpSystem({ nodes: false, frr: { answers, daemonSetUid: randomUUID() } });
+    // kubectl drain spares the pods of frr-k8s if a DaemonSet has the name of their owner.
+    await system.create(frrDaemonSet);
     for (const name of ROUTERS) {
       await system.create(router(name));
       await system.frr.pod(name);
@@ -99,6 +111,8 @@ describe('a patch night without a person', function () {
       'sluice',
       `KUBECONFIG=${kubeconfig} exec ${process.execPath} ${sluiceProgram} "$@"`,
     );
+    // A node that never returns fails the test before mocha gives up.
+    writeCommand('timeout', 'shift; exec /usr/bin/timeout 60s "$@"');
     const mark = `${folder}/booting-$1`;
     const boot = `touch ${mark}; (sleep 12; rm ${mark}) >/dev/null 2>&1 & sleep 2`;
     writeCommand('patch-and-reboot', `${boot}; echo "rebooted $1"`);
@@ -139,6 +153,7 @@ describe('a patch night without a person', function () {
 
   it('fails for lack of any right of that role to read the routers', async () => {
     const role = parse(documentedBlock(PAGE, 'name: sluice-drain'));
+    system.plane.expectRefusal(/:sluice-drain /);
     for (const resource of ['bgpsessionstates', 'frrnodestates']) {
       const rules = role.rules.filter(
         ({ resources }: { resources: string[] }) => !resources.includes(resource),
