@@ -19,11 +19,11 @@ function router(name: string, index: number) {
   return put(NODES, node);
 }
 
-/** The first router loses the label that keeps egress IPs off it. */
-export function admitFirstRouter({ watched }: Timeline): void {
-  const node = nodeObject('router-0', 'router-0', 100);
-  Object.assign(node.metadata, { resourceVersion: '1000' });
-  watched.observe(put(NODES, node));
+/** The first routers lose the label that keeps egress IPs off them. */
+export function admitRouters({ watched }: Timeline, count = 1): void {
+  const nodes = routerNames(count).map((name, index) => nodeObject(name, name, 100 + index));
+  for (const { metadata } of nodes) Object.assign(metadata, { resourceVersion: '1000' });
+  watched.observe(...nodes.map((node) => put(NODES, node)));
 }
 
 interface Layout {
