@@ -75,5 +75,11 @@ export function failuresIn(event: Event): readonly FailureReport[] {
   });
 }
 
+/** Whether a result of the probes shows only that a router lives, and not that its agent works. */
+export const livesAsRouter = (result: {
+  readonly reachable: boolean;
+  readonly onlyRouter?: boolean;
+}): boolean => result.reachable && result.onlyRouter === true;
+
 export const takesNodeDown = (event: Event): boolean =>
   event.kind === 'NodeDeleted' || failuresIn(event).some(({ isSo }) => isSo);

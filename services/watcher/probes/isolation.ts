@@ -61,10 +61,8 @@ export function isIsolatedBy(
 }
 
 /** A refusal has crossed the pod network, too. The watcher's own node needs no tunnel. */
-export const reachesOtherAgent = (nodes: Iterable<ProbedNode>, { ownNode }: Settings): boolean =>
-  Iterator.from(nodes).some(
-    ({ name, agent }) => name !== ownNode && (agent.result ?? 'silent') !== 'silent',
-  );
+export const reachesOtherAgent = (nodes: readonly ProbedNode[], { ownNode }: Settings): boolean =>
+  nodes.some(({ name, agent }) => name !== ownNode && (agent.result ?? 'silent') !== 'silent');
 
 /** Returns the other nodes whose hosts answer, if the watcher reaches no agent but its own. */
 export function beyondPodNetwork(

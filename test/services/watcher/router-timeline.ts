@@ -19,13 +19,6 @@ function router(name: string, index: number) {
   return put(NODES, node);
 }
 
-/** The first routers lose the label that keeps egress IPs off them. */
-export function admitRouters({ watched }: Timeline, count = 1): void {
-  const nodes = routerNames(count).map((name, index) => nodeObject(name, name, 100 + index));
-  for (const { metadata } of nodes) Object.assign(metadata, { resourceVersion: '1000' });
-  watched.observe(...nodes.map((node) => put(NODES, node)));
-}
-
 interface Layout {
   readonly egressNodes?: number;
   readonly routers?: number;
