@@ -267,6 +267,7 @@ describe('sluice check', () => {
     const isolated = { kind: 'ProberObserved', isolated: true, because: '' } as const;
     assert.equal(probeFinding([probed]).state, 'ok');
     assert.equal(probeFinding([]).state, 'unknown');
+    assert.equal(probeFinding([{ ...probed, onlyRouter: true }]).state, 'unknown');
     assert.equal(probeFinding([{ ...probed, reachable: false }]).state, 'problem');
     assert.equal(probeFinding([probed, isolated]).state, 'problem');
     assert.match(probeFinding([{ ...probed, hostSilent: true }]).advice, /host port of worker-1/);
