@@ -98,3 +98,24 @@ describe('routers with silent agents that become most of the egress nodes', () =
     assert.equal(site.nodesOf('brought'), 'router-1');
   });
 });
+
+describe('egress nodes that are routers too', () => {
+  it('fail over as fast as others if a new watcher gets its lists before the log', async () => {
+    const site = new Site();
+    site.admitRouters();
+    site.start();
+    await site.advance(90_000);
+    await site.stop(['watcher']);
+    site.addEgressIP('routed', '10.0.1.2', 'router-1');
+    const subscribe = site.log.subscribe.bind(site.log);
+    site.log.subscribe = async function* (after, signal, ...rest) {
+      await site.clock.sleep(50, signal);
+      yield* subscribe(after, signal, ...rest);
+    };
+    for (const name of routers) site.dead.add(name);
+    site.start();
+    await site.advance(2_500);
+    assert.match(site.nodesOf('routed'), /^worker-/);
+    await site.end();
+  });
+});
