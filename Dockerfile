@@ -1,6 +1,6 @@
 # One image for all components and the command line: Node and the bundled programs, without a package
 # manager. `make image` builds it, with NODE_IMAGE=… from a mirror of this base image.
-ARG NODE_IMAGE=node:24.21.0-bookworm-slim
+ARG NODE_IMAGE=node:26.15.1-bookworm-slim
 
 # It is first, because podman 4.3 keeps the platform of an earlier stage.
 FROM ${NODE_IMAGE} AS base

@@ -239,7 +239,7 @@ const inOrder = (
 /** Runs the assigner's rules until nothing is left to decide. Returns the number of events. */
 export function decideAll(state: State): number {
   let events = 0;
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     const output = decide(state);
     events += output.events.length;
     more = output.more;

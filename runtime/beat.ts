@@ -24,7 +24,9 @@ export class Beat {
         signal.removeEventListener('abort', end);
         resolve();
       };
-      const listener = (): void => void (isDone() && end());
+      const listener = (): void => {
+        if (isDone()) end();
+      };
       this.#listeners.add(listener);
       signal.addEventListener('abort', end);
     });

@@ -16,5 +16,7 @@ export function fixture(open: () => Promise<unknown>, stop: () => unknown): void
   afterEach(function () {
     hasFailed = this.currentTest?.state === 'failed';
   });
-  after(async () => void (await stop()));
+  after(async () => {
+    await stop();
+  });
 }

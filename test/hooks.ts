@@ -18,7 +18,9 @@ function wrapTest(hook: Context, around: (run: () => Promise<void>) => Promise<v
   if (test === undefined || body === undefined) return;
   assert.equal(body.length, 0, `"${test.title}" takes a callback; let it return a promise`);
   test.fn = function (this: Context): Promise<void> {
-    return around(async () => void (await body.call(this)));
+    return around(async () => {
+      await body.call(this);
+    });
   };
 }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { installOnce, toolCache } from '../dev/controlplane/cache.ts';
 import { run } from '../dev/controlplane/helm.ts';
 
-const packages = ['nats-py==2.17.0', 'grpcio-tools==1.76.0'];
+const packages = ['nats-py==2.17.0', 'grpcio-tools==1.86.1'];
 
 export const hasPip = async () =>
   (await run('sh', ['-c', 'python3 -m pip --version'])).status === 0;

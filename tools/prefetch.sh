@@ -1,6 +1,6 @@
 #!/bin/sh
 # Downloads the Go modules of the servers that must be built, while npm installs the packages. The build
-# starts later, because it needs Node 24 from npm. Errors are not printed here: the build reports them.
+# starts later, because it needs the pinned Node from npm. Errors are not printed here: the build reports them.
 command -v go >/dev/null 2>&1 || exit 0
 cache="${XDG_CACHE_HOME:-$HOME/.cache}/sluice/tools"
 

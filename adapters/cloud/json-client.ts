@@ -159,7 +159,7 @@ export class JsonApi {
     next: (page: JsonObject) => string,
   ): Promise<readonly JsonObject[]> {
     const pages: JsonObject[] = [];
-    for (let url = first; pages.length < MOST_PAGES; ) {
+    for (let url = first; pages.length < MOST_PAGES;) {
       const { body } = await this.call({ action, method: 'GET', url });
       pages.push(body);
       url = next(body);

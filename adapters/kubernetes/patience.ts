@@ -32,7 +32,9 @@ export async function whileReceiving<T>(
   const transfer = new AbortController();
   const endMs = performance.now() + MAX_TRANSFER_MS;
   let chunks = 0;
-  const answer = receive(transfer.signal, () => void chunks++);
+  const answer = receive(transfer.signal, () => {
+    chunks++;
+  });
   for (;;) {
     const before = chunks;
     try {

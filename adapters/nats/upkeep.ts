@@ -39,7 +39,8 @@ export async function purge(
   const what = { filter: subjectOf(prefix, stream, event), seq: sequence + 1 };
   for (let attempt = 1; ; attempt++)
     try {
-      return void (await ask(connection, `STREAM.PURGE.${streamName(prefix, stream)}`, what));
+      await ask(connection, `STREAM.PURGE.${streamName(prefix, stream)}`, what);
+      return;
     } catch (error) {
       if (attempt === PURGE_ATTEMPTS || !(error instanceof Unanswered)) throw error;
     }

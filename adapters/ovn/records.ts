@@ -41,7 +41,7 @@ function takeRecords(
   onRecord: OnRecord,
 ): { readonly bytes: Buffer; readonly missingBytes: number } {
   const latin1 = bytes.toString('latin1');
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     HEADER.lastIndex = at;
     const header = HEADER.exec(latin1);
     if (header === null) {

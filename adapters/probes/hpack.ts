@@ -117,7 +117,7 @@ function numberOf({ raw, coded }: Text): string {
   if (!coded) return raw;
   const bits = Array.from(raw, (char) => char.charCodeAt(0).toString(2).padStart(8, '0')).join('');
   let digits = '';
-  for (let at = 0; at + 5 <= bits.length; ) {
+  for (let at = 0; at + 5 <= bits.length;) {
     const short = Number.parseInt(bits.slice(at, at + 5), 2);
     const long = Number.parseInt(bits.slice(at, at + 6), 2) - 0b011001;
     if (short <= 2) digits += short;

@@ -169,7 +169,7 @@ function parse(given: string, source: Source, start: number, work: Work): Parsed
       at < line ? at : Math.max(line, at - INDENT.length);
     return source.positionOf(start + inserted.reduceRight(undo, offset));
   };
-  for (let text = given; ; ) {
+  for (let text = given; ;) {
     try {
       return { text, events: parseEvents(text, { maxDepth: MOST.depth }), positionOf };
     } catch (error) {

@@ -64,7 +64,7 @@ class Replay<State, Input, Action> {
         .get(stream)
         ?.advance(sequence, (stored) => this.#service.apply(this.#state, datedBy(stored, atMs)));
     this.#service.advanceTime(this.#state, atMs);
-    for (let more = true; more && this.unsent.length < EVENTS_PER_PART; ) {
+    for (let more = true; more && this.unsent.length < EVENTS_PER_PART;) {
       const output = this.#service.decide(this.#state);
       this.unsent.push(...output.events);
       more = output.more;

@@ -70,7 +70,10 @@ export class BusyObjects {
     if (this.#beginning.isStart) return;
     const object = objectName(event);
     const known = this.#objects.get(object);
-    if (known !== undefined) return void known.events++;
+    if (known !== undefined) {
+      known.events++;
+      return;
+    }
     // The name may have belonged to an earlier object, so the time of creation says nothing.
     const doubt = { object, fromMs: this.#beginning.atMs, untilMs: atMs };
     const isDoubted = sequence >= this.#beginning.sequence;

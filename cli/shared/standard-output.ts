@@ -43,7 +43,7 @@ function fileOutput(): Output {
       const bytes = Buffer.from(lineEnd + text);
       lineEnd = '';
       try {
-        for (let done = 0; done < bytes.length; ) done += writeSync(STDOUT, bytes, done);
+        for (let done = 0; done < bytes.length;) done += writeSync(STDOUT, bytes, done);
       } catch (error) {
         fail(error);
       }

@@ -44,7 +44,7 @@ export async function* replay(
   const view = new View(live.settings, past, fromMs, known);
   yield pastOf(live, view, fromMs);
   let next = past.length;
-  for (let atMs = fromMs; !signal.aborted; ) {
+  for (let atMs = fromMs; !signal.aborted;) {
     await sleep(STEP_MS, signal);
     const { copy, nowMs } = live;
     const { events } = copy;

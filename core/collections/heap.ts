@@ -27,7 +27,7 @@ export class Heap<T> {
     const last = this.#items.pop();
     if (this.#items.length === 0 || last === undefined) return top;
     this.#items[0] = last;
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const least = this.#leastOf(at);
       if (least === at) return top;
       this.#swap(at, least);

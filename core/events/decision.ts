@@ -76,10 +76,7 @@ export interface Refusal {
 
 /** The kind of a problem, which is the reason of its Event. */
 export type ProblemReason =
-  | 'InvalidAnnotation'
-  | 'UnsupportedRequest'
-  | 'EgressIPConflict'
-  | 'SelectorHidden';
+  'InvalidAnnotation' | 'UnsupportedRequest' | 'EgressIPConflict' | 'SelectorHidden';
 
 /** A node that failed for an address in the cloud is not chosen for it until then. */
 export interface Cooldown {

@@ -10,12 +10,7 @@ import type { SelectionOutcome } from './selection.ts';
 import type { Failing, WriteFailure } from './write-failure.ts';
 
 export type Outcome =
-  | EgressOutcome
-  | BgpOutcome
-  | AwsOutcome
-  | SelectionOutcome
-  | WayReported
-  | ClaimOutcome;
+  EgressOutcome | BgpOutcome | AwsOutcome | SelectionOutcome | WayReported | ClaimOutcome;
 
 /** What has become of the way in this cluster. */
 export interface WayReported {

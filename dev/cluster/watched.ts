@@ -152,7 +152,9 @@ export async function untilChanged(
   let timer: NodeJS.Timeout | undefined;
   try {
     await new Promise<void>((resolve, reject) => {
-      const check = (): void => void (isSo() && resolve());
+      const check = (): void => {
+        if (isSo()) resolve();
+      };
       for (const watched of watches) unsubscribe.push(watched.onChange(check));
       const late = (): void => reject(new Error(`"${what}" is not so: ${snapshot()}`));
       timer = setTimeout(late, withinMs);

@@ -72,7 +72,9 @@ export function openApi(address: ApiAddress, idleMs = 30_000): Api {
     apply: (object) =>
       must('PATCH', `${pathOf(object)}?fieldManager=test&force=true`, object, applyPatch),
     patch: (path, body) => must('PATCH', path, body, mergePatch),
-    delete: async (path) => void (await must('DELETE', path)),
+    delete: async (path) => {
+      await must('DELETE', path);
+    },
     close: () => agent.destroy(),
   };
 }

@@ -75,4 +75,4 @@ function compile(tool: ToolSource, options: BuildOptions, output: string): Promi
 
 /** The error of a call of `go`, as a sentence if the program is missing. */
 export const explainedForGo = (error: NodeJS.ErrnoException): Error =>
-  error.code === 'ENOENT' ? new Error('there is no go on PATH (1.26 or later is needed)') : error;
+  error.code === 'ENOENT' ? new Error('there is no go on PATH (1.27 or later is needed)') : error;

@@ -148,7 +148,7 @@ function waitUntilStopped(pid: number): void {
   const isStopped = (id: string): boolean =>
     /^State:\s+T/m.test(readFileSync(`${threads}/${id}/status`, 'utf8'));
   try {
-    for (const endMs = Date.now() + 1_000; Date.now() < endMs; )
+    for (const endMs = Date.now() + 1_000; Date.now() < endMs;)
       if (readdirSync(threads).every(isStopped)) return;
   } catch {
     // The process has ended.

@@ -34,7 +34,7 @@ function goObstacle(names: readonly string[]): string | undefined {
     const why = go.error === undefined ? go.stderr.trim() : 'there is no go on PATH';
     return (
       `${toBuild.map(({ name }) => name).join(', ')} cannot be built: ${why}\n` +
-      'Install Go 1.26 or later, or set KUBEBUILDER_ASSETS to a folder that has these programs.\n' +
+      'Install Go 1.27 or later, or set KUBEBUILDER_ASSETS to a folder that has these programs.\n' +
       '`make quick` runs the tests that need no server, and needs no Go.'
     );
   }

@@ -45,8 +45,9 @@ export async function startNatsCluster(command: string, folder: string): Promise
   const members: NatsMember[] = [];
   for (let index = 0; index < size; index++)
     members.push(await member(command, folder, index, routes));
-  const stop = async (): Promise<void> =>
-    void (await Promise.all(members.map(({ child }) => child.stop())));
+  const stop = async (): Promise<void> => {
+    await Promise.all(members.map(({ child }) => child.stop()));
+  };
   try {
     await Promise.all(members.map(({ child }) => child.start()));
   } catch (error) {

@@ -11,7 +11,7 @@ export const oldestVersions: Readonly<Record<OldestTool, string>> = {
   'kube-apiserver': '1.30.3',
   helm: '3.17.1',
   'nats-server': '2.12.3',
-  node: '22.19.0',
+  node: '26.1.0',
 };
 
 const MAX_INSTALL_MS: number = 900_000;

@@ -58,7 +58,9 @@ export class HealthAgent {
     const server = this.#tls ? createSecureServer({ ...this.#tls }) : createServer();
     server.on('sessionError', () => undefined);
     server.on('session', (session: ServerHttp2Session) => session.on('error', () => undefined));
-    server.on('stream', (stream, headers) => this.#answer(stream, String(headers[':path'])));
+    server.on('stream', (stream: ServerHttp2Stream, headers) =>
+      this.#answer(stream, String(headers[':path'])),
+    );
     const port = listen((socket) => this.#admit(socket, server));
     port.listen(this.port, this.host);
     await once(port, 'listening');

@@ -100,7 +100,7 @@ function decisionsOn(facts: readonly Fact[]): readonly NewDecision[] {
   const state = service.initialState();
   for (const fact of facts) service.apply(state, supposed(fact));
   const decisions: NewDecision[] = [];
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     const output = service.decide(state);
     for (const { event, summary } of output.events)
       if (event.kind === 'EgressIPDecided') decisions.push({ event, summary, causes: [] });

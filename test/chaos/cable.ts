@@ -21,7 +21,11 @@ export async function cableTo(url: string): Promise<Cable> {
     const join = (from: Socket, to: Socket) => {
       sockets.add(from);
       from.on('error', () => {}).on('data', (data) => pass(() => to.write(data)));
-      from.on('close', () => pass(() => void (sockets.delete(from) && to.end())));
+      from.on('close', () =>
+        pass(() => {
+          if (sockets.delete(from)) to.end();
+        }),
+      );
     };
     join(near, far);
     join(far, near);

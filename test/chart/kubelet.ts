@@ -70,7 +70,7 @@ function forward(socket: Duplex, port: number, here: number | undefined): void {
   number.writeUInt16LE(port);
   for (const channel of [0, 1]) socket.write(frame(channel, number));
   const pod = connect({ host: '127.0.0.1', port: here ?? 1 });
-  pod.on('data', (data) => void socket.write(frame(0, data)));
+  pod.on('data', (data: Buffer) => void socket.write(frame(0, data)));
   pod.on('error', (error) => {
     socket.end(frame(1, Buffer.from(`error forwarding port ${port} to pod: ${error.message}`)));
   });

@@ -38,7 +38,9 @@ async function act(simulation: BgpBench, { one, next }: Draw, step: number): Pro
     () => putRouting(simulation, name, step),
     () => simulation.routings.get(name)?.deleting === false && simulation.deleteRouting(name),
     () => simulation.pod(`worker-${one(['a', 'b', 'c'])}`, next() < 0.7),
-    () => void (simulation.silentPeers.delete(address) || simulation.silentPeers.add(address)),
+    () => {
+      if (!simulation.silentPeers.delete(address)) simulation.silentPeers.add(address);
+    },
     () => edit(simulation, one(edited), next() < 0.5),
     () => simulation.pass(one([1_000, 30_000, 400_000])),
     () => (simulation.ovnStopped = !simulation.ovnStopped),

@@ -73,7 +73,8 @@ function makeBaseImage(name: string): void {
     'ln -s ../lib/node_modules/npm/bin/npm-cli.js "$1/usr/local/bin/npm"',
     'cp -L /etc/ssl/certs/ca-certificates.crt "$1/etc/ssl/certs/"',
   ];
-  const packages = 'base-files,dash,bash,coreutils,sed,grep,findutils,tar,gzip,libc-bin,libstdc++6';
+  const packages =
+    'base-files,dash,bash,coreutils,sed,grep,findutils,tar,gzip,libc-bin,libstdc++6,libatomic1';
   // Packages are extracted without running their scripts: nothing here needs them.
   const options = [
     ...['--variant=extract', '--mode=root', `--include=${packages}`],

@@ -7,7 +7,9 @@ function clockAt(startMs: number) {
   const clock = { atMs: startMs, yields: 0, sleptMs: 0 };
   const port = {
     nowMs: () => clock.atMs,
-    yieldToEventLoop: async () => void clock.yields++,
+    yieldToEventLoop: async () => {
+      clock.yields++;
+    },
     sleep: async (ms: number) => void (clock.sleptMs = ms),
   };
   return { clock, pace: new RateLimiter(port, 500, new AbortController().signal) };

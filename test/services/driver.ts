@@ -91,7 +91,7 @@ export class Driver {
 
   /** Time passes, and `onWake` runs whenever a service has asked to be woken. */
   pass(ms: number, onWake: () => unknown = () => this.decide()): void {
-    for (const endMs = this.nowMs + ms; this.step(endMs); ) onWake();
+    for (const endMs = this.nowMs + ms; this.step(endMs);) onWake();
   }
 }
 

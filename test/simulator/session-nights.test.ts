@@ -79,7 +79,7 @@ class Night {
 
   async pass(minutes: number) {
     const all = ROUTERS.flatMap((node) => [FIRST, SECOND].map((peer) => `${node} ${peer}`));
-    for (const endMs = this.nowMs + minutes * MINUTE; this.nowMs < endMs; ) {
+    for (const endMs = this.nowMs + minutes * MINUTE; this.nowMs < endMs;) {
       await this.racks.state.run(SAMPLE_MS);
       const established = establishedIn(this.racks.state).map(
         ({ node, peer }) => `${node} ${peer}`,

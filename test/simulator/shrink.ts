@@ -33,7 +33,7 @@ export async function fewest(
 ): Promise<readonly number[]> {
   let kept = Array.from({ length: count }, (_, index) => index);
   let asked = 0;
-  for (let parts = 2; kept.length > 0 && asked < most; ) {
+  for (let parts = 2; kept.length > 0 && asked < most;) {
     const size = Math.ceil(kept.length / parts);
     let smaller: readonly number[] | undefined;
     for (let from = 0; from < kept.length && smaller === undefined && asked < most; from += size) {

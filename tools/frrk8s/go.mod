@@ -1,6 +1,6 @@
 module sluice/tools/frrk8s
 
-go 1.26.0
+go 1.27.0
 
 tool (
 	github.com/metallb/frr-k8s/cmd/frr-k8s-controller

@@ -17,8 +17,7 @@ export interface Fault {
 }
 
 export type Result =
-  | Fault
-  | { readonly state: 'ok' | 'unknown' | 'skipped'; readonly detail: string };
+  Fault | { readonly state: 'ok' | 'unknown' | 'skipped'; readonly detail: string };
 
 export const unknownWithout = (plural: string): Result => ({
   state: 'unknown',

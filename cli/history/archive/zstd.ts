@@ -44,7 +44,7 @@ function* partsOfFrame(): Generator<number, void, Buffer> {
   const dictionaryBytes = [0, 1, 2, 4][flags & 3] ?? 0;
   const sizeBytes = [1 - windowBytes, 2, 4, 8][flags >> 6] ?? 0;
   yield windowBytes + dictionaryBytes + sizeBytes;
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     const block = (yield 3).readUIntLE(0, 3);
     isLast = (block & 1) === 1;
     yield ((block >> 1) & 3) === REPEATED_BYTE ? 1 : block >> 3;

@@ -126,7 +126,7 @@ export class ToolFolders {
       this.#gathers.has(path) || this.#bundles.has(path) || this.#stamped.has(path);
     if (isRoot(folder)) return 'top';
     if (this.#bundles.has(folder.replace(/objects\/$/, ''))) return 'bundled';
-    for (let above = folder; above !== ''; ) {
+    for (let above = folder; above !== '';) {
       const isArchive = /\.(tar|tgz|gz)\/$/.test(above);
       above = folderOf(above.slice(0, -1));
       if (isArchive && isRoot(above)) return 'outside';

@@ -59,7 +59,9 @@ export function newNeighbor(
     address,
     nodeAddresses,
     run,
-    shell: async (...lines) => void (await run('sh', '-ec', lines.join('\n'))),
+    shell: async (...lines) => {
+      await run('sh', '-ec', lines.join('\n'));
+    },
     hasRoute: (prefix) => box !== undefined && hasRoute(box, prefix),
     nextHops: (prefix) => (box === undefined ? [] : nextHops(box, prefix)),
     kill: off,

@@ -63,7 +63,7 @@ export function* settle(state: State): Steps<Settled> {
 
 function* decideAll(state: State, reasons: Map<string, string>): Steps<number> {
   let events = 0;
-  for (let more = isComplete(state); more; ) {
+  for (let more = isComplete(state); more;) {
     noteReasons(state, reasons);
     const output = decide(state);
     events += output.events.length;

@@ -8,10 +8,7 @@ import type { State } from '../state/state.ts';
 import { conditionTexts, type NodeCondition } from './node-condition.ts';
 
 export type Eligibility =
-  | 'may host'
-  | 'does not match'
-  | 'no network'
-  | Exclude<NodeCondition, 'available'>;
+  'may host' | 'does not match' | 'no network' | Exclude<NodeCondition, 'available'>;
 
 /** Selector ∧ infrastructure-ready ∧ ready ∧ reachable ∧ network (rule E8). */
 export function eligibilityOf(

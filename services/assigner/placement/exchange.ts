@@ -133,7 +133,7 @@ function replaceable(node: NodeState, next: Step, other: string | undefined): re
 function moveAlong(state: State, last: Step, free: NodeState): boolean {
   const moves: { readonly pending: Step; readonly to: NodeState }[] = [];
   let to: NodeState | undefined = free;
-  for (let step: Step | undefined = last; step !== undefined && to !== undefined; ) {
+  for (let step: Step | undefined = last; step !== undefined && to !== undefined;) {
     moves.push({ pending: step, to });
     to = step.current;
     step = step.next;

@@ -140,7 +140,7 @@ export class Selections {
   #compare(nowMs: number): void {
     const comparison = (this.#comparison ??= this.#begin());
     this.#pausedMs = nowMs;
-    for (const until = comparison.cost + COST_PER_SLICE; comparison.cost < until; ) {
+    for (const until = comparison.cost + COST_PER_SLICE; comparison.cost < until;) {
       const step = comparison.steps.next();
       if (step.done === true || comparison.cost > MOST_COST)
         return this.#end(comparison, step.done !== true);

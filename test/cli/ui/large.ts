@@ -30,7 +30,7 @@ class LargeCluster {
 
   decide(): readonly StoredEvent[] {
     const decided: StoredEvent[] = [];
-    for (let more = true; more; ) {
+    for (let more = true; more;) {
       const output = this.#service.decide(this.#state);
       for (const { event, summary } of output.events)
         decided.push(this.write('assigner', event, summary));

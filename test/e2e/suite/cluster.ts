@@ -105,7 +105,7 @@ export class Cluster {
 
   /** Fails if the state does not last. */
   async stays(expected: string, look: Look, ms: number): Promise<void> {
-    for (const endMs = performance.now() + ms; performance.now() < endMs; ) {
+    for (const endMs = performance.now() + ms; performance.now() < endMs;) {
       const found = await look();
       if (found !== '') throw new Error(`Expected ${expected}, but found ${found}`);
       await this.pause(POLL_MS);

@@ -78,7 +78,7 @@ describe('the event log', () => {
     await log.append('assigner', [nodeDecided('c')], 0, forever);
     const received: Record<string, number[]> = {};
     const batches = subscribe('watcher', 'assigner', 'publisher');
-    for (const read = new Set<string>(); read.size < 3; ) {
+    for (const read = new Set<string>(); read.size < 3;) {
       const { stream, events, pending } = await next(batches);
       if (pending === 0) read.add(stream);
       received[stream] = [...(received[stream] ?? []), ...events.map(({ sequence }) => sequence)];

@@ -118,7 +118,7 @@ for (const way of ['ask', 'assist'] as const)
       for (const [title, run] of [request(2), ...sequenceOf(way)]) {
         await run(site);
         // The answers count only if nothing was written while they were read.
-        for (let isAtRest = false; !isAtRest; ) {
+        for (let isAtRest = false; !isAtRest;) {
           const before = await site.system.untilIdle(500);
           const answers = await assertAgrees(title, pages, () =>
             commandAnswers(site.env, questions),

@@ -27,7 +27,7 @@ import type { Machine } from '../../../dev/emulators/aws/model.ts';
 import { type Aws, openAws } from '../../../dev/emulators/aws/open.ts';
 import { lacks } from '../../lacks.ts';
 
-const VERSION = '5.2.5';
+const VERSION = '5.2.7';
 
 const folder = join(toolCache(), `moto-${VERSION}`);
 

@@ -137,7 +137,7 @@ export class ClaimBench {
   }
 
   #follow(first: readonly Decision[]): void {
-    for (let decisions = first; decisions.length > 0; ) {
+    for (let decisions = first; decisions.length > 0;) {
       const keyOf = (one: Decision): string => `${one.kind} ${'name' in one ? one.name : ''}`;
       const last = new Map(decisions.map((one) => [keyOf(one), one]));
       decisions = this.#observe([...last.values()].flatMap((one) => this.#resultOf(one)));

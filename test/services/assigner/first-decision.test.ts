@@ -20,7 +20,7 @@ describe('the assigner, when a node with many addresses fails', () => {
     };
     /** Decides until the end, or until the first event. */
     const decide = (until: 'end' | 'event'): void => {
-      for (let more = true; more; ) {
+      for (let more = true; more;) {
         const { events, more: hasMore } = service.decide(state);
         more = hasMore && (until === 'end' || events.length === 0);
       }

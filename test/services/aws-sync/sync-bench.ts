@@ -72,7 +72,7 @@ export abstract class SyncBench {
   /** Runs for this time. */
   async run(ms: number): Promise<void> {
     const untilMs = this.clock.nowMs() + ms;
-    for (let isDue = true; isDue; ) {
+    for (let isDue = true; isDue;) {
       this.decide();
       this.onDecided();
       this.decide();

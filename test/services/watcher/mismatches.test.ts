@@ -82,7 +82,7 @@ class Site {
 
   #cycle(): void {
     this.#service.advanceTime(this.#state, this.#nowMs);
-    for (let more = true; more; ) {
+    for (let more = true; more;) {
       const output = this.#service.decide(this.#state);
       this.log.push(...output.events.map(({ event }) => event as Fact));
       [more, this.#wakeAtMs] = [output.more, output.wakeAtMs];

@@ -79,11 +79,7 @@ export function routingSpecProblem(routing: KubeObject): 'InvalidName' | 'Invali
 }
 
 export type Fault =
-  | 'InvalidAddress'
-  | 'DuplicateAddress'
-  | 'HostConflict'
-  | 'NoNetwork'
-  | 'InvalidSelector';
+  'InvalidAddress' | 'DuplicateAddress' | 'HostConflict' | 'NoNetwork' | 'InvalidSelector';
 
 /** Address as reported → what is wrong with it. */
 export function faultsOf(egressIP: KubeObject): readonly (readonly [text: string, fault: Fault])[] {

@@ -31,7 +31,7 @@ class Life {
 
   /** The number of events. */
   decide(): number {
-    for (let summary = 0; ; ) {
+    for (let summary = 0; ;) {
       const turn = service.decide(this.state);
       summary += turn.events.length;
       for (const { event } of turn.events) this.#learn('assigner', event);

@@ -87,8 +87,7 @@ function forgetDecision(
 }
 
 type Decided =
-  | Extract<BgpDecision, { kind: 'BgpConfigDecided' | 'BgpRoutingDecided' }>
-  | AwsDecided;
+  Extract<BgpDecision, { kind: 'BgpConfigDecided' | 'BgpRoutingDecided' }> | AwsDecided;
 
 function decideResource(state: BgpStatusState, stored: StoredEvent, decided: Decided): void {
   const { stream, sequence, atMs } = stored;
