@@ -1,5 +1,6 @@
 /** YAML files; errors have a line and a column. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { parseYaml, parseYamlDocuments, YamlError } from '../../adapters/yaml.ts';
 
 describe('a YAML file', () => {
@@ -9,6 +10,14 @@ describe('a YAML file', () => {
       documents.map((d) => d.value),
       [{ a: 1 }, { b: [2, 'x'] }],
     );
+  });
+
+  it("may use the free part of Node's old space, and no more", () => {
+    const source = import.meta.resolve('../../adapters/yaml/source.ts');
+    const script = `import('${source}').then(({ freeBytes }) => process.stdout.write(String(freeBytes())))`;
+    const output = execFileSync(process.execPath, ['--max-old-space-size=200', '-e', script]);
+    const freeMiB = Number(output) / 2 ** 20;
+    assert.ok(freeMiB > 170 && freeMiB < 200, `${freeMiB} MiB count as free`);
   });
 
   it('has a line and a column for each value', () => {
