@@ -62,6 +62,13 @@ describe('a kubeconfig file', () => {
     assert.equal(authorization, `Basic ${base64('eve:secret')}`);
   });
 
+  it('takes the token of OpenID Connect', async () => {
+    const encoded = (part: object) => Buffer.from(JSON.stringify(part)).toString('base64url');
+    const token = `${encoded({ alg: 'RS256' })}.${encoded({ exp: 4_000_000_000 })}.c2lnbmVk`;
+    await written({}, { 'auth-provider': { name: 'oidc', config: { 'id-token': token } } });
+    assert.equal(await (await kubeconfig(file)).authorization?.(false), `Bearer ${token}`);
+  });
+
   it("can disable the check of the server's certificate", async () => {
     await written({ 'insecure-skip-tls-verify': true }, { token: 'abc' });
     assert.equal((await kubeconfig(file)).insecure, true);
@@ -177,6 +184,8 @@ describe('a kubeconfig file', () => {
     for (const [cluster, user, message] of [
       [{ 'proxy-url': 'ftp://proxy' }, {}, /the URL of the proxy must begin with/],
       [both, {}, /are both given/],
+      [{}, { 'auth-provider': { name: 'gcp' } }, /auth-provider gcp of user u .* Use a plugin/],
+      [{}, { 'auth-provider': { name: 'azure' } }, /auth-provider azure of user u .* Use a plugin/],
       [{}, { 'as-groups': ['viewers'] }, /without as/],
       [{}, { as: 'viewer', 'as-groups': 'viewers' }, /as-groups of user u must be/],
     ] as const) {

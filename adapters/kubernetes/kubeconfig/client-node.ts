@@ -47,7 +47,7 @@ export function execLogin(user: User, start: Start): () => Promise<Credential> {
   };
 }
 
-/** For an `auth-provider`, such as OpenID Connect. */
+/** For OpenID Connect, the only `auth-provider` that kubectl still has. */
 export async function providerLogin(user: User): Promise<() => Promise<Credential>> {
   const { KubeConfig } = await import('@kubernetes/client-node');
   const config = new KubeConfig();

@@ -28,6 +28,11 @@ export async function identityOf(entry: Entry<User>, cluster: JsonObject): Promi
   if (user.token) return { ...own, authorization: async () => `Bearer ${user.token}` };
   if (user.username) return { ...own, authorization: async () => `Basic ${password}` };
   if (isObject(user.authProvider)) {
+    const provider = textOf(user.authProvider['name']);
+    if (provider !== 'oidc') {
+      const problem = `the auth-provider ${provider} of user ${user.name} is not supported`;
+      throw new Error(`${problem}. Use a plugin, such as gke-gcloud-auth-plugin or kubelogin`);
+    }
     const login = await providerLogin(user);
     const header = async (): Promise<string | undefined> =>
       (await orAborted(login(), AbortSignal.timeout(loginDeadlineMs()))).headers['Authorization'];
