@@ -14,7 +14,7 @@ describe('a YAML file', () => {
 
   it("may use the free part of Node's old space, and no more", () => {
     const source = import.meta.resolve('../../adapters/yaml/source.ts');
-    const script = `import('${source}').then(({ freeBytes }) => process.stdout.write(String(freeBytes())))`;
+    const script = `console.log(String((await import('${source}')).freeBytes()))`;
     const output = execFileSync(process.execPath, ['--max-old-space-size=200', '-e', script]);
     const freeMiB = Number(output) / 2 ** 20;
     assert.ok(freeMiB > 170 && freeMiB < 200, `${freeMiB} MiB count as free`);
