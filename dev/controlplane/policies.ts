@@ -28,12 +28,6 @@ async function untilValidatingApply(api: Api): Promise<void> {
   const message = randomUUID();
   await api.apply({
     apiVersion,
-    kind: 'ValidatingAdmissionPolicyBinding',
-    metadata,
-    spec: { policyName: metadata.name, validationActions: ['Deny'] },
-  });
-  await api.apply({
-    apiVersion,
     kind: 'ValidatingAdmissionPolicy',
     metadata,
     spec: {
@@ -41,8 +35,14 @@ async function untilValidatingApply(api: Api): Promise<void> {
       validations: [{ expression: 'false', message }],
     },
   });
-  const trial = { metadata, template: { spec: { containers: [{ name: 'a', image: 'a' }] } } };
-  await untilRefused(api, '/api/v1/namespaces/default/podtemplates', trial, message);
+  await api.apply({
+    apiVersion,
+    kind: 'ValidatingAdmissionPolicyBinding',
+    metadata,
+    spec: { ...bindingFor(message), validationActions: ['Deny'] },
+  });
+  const template = { spec: { containers: [{ name: 'a', image: 'a' }] } };
+  await untilRefused(api, '/api/v1/namespaces/default/podtemplates', { template }, message);
 }
 
 /**
@@ -59,12 +59,6 @@ async function untilMutatingApply(api: Api): Promise<void> {
   const expression = `[JSONPatch{op: 'remove', path: '/${missingField}'}]`;
   await api.apply({
     apiVersion: version,
-    kind: 'MutatingAdmissionPolicyBinding',
-    metadata,
-    spec: { policyName: metadata.name },
-  });
-  await api.apply({
-    apiVersion: version,
     kind: 'MutatingAdmissionPolicy',
     metadata,
     spec: {
@@ -73,8 +67,23 @@ async function untilMutatingApply(api: Api): Promise<void> {
       mutations: [{ patchType: 'JSONPatch', jsonPatch: { expression } }],
     },
   });
-  const trial = { apiVersion: 'k8s.ovn.org/v1', kind: 'EgressIP', metadata };
+  await api.apply({
+    apiVersion: version,
+    kind: 'MutatingAdmissionPolicyBinding',
+    metadata,
+    spec: bindingFor(missingField),
+  });
+  const trial = { apiVersion: 'k8s.ovn.org/v1', kind: 'EgressIP' };
   await untilRefused(api, egressIPs, trial, missingField);
+}
+
+/**
+ * The server lists the bindings, and then compiles the policies one by one. A new policy alone can
+ * thus answer while the bindings are old, so each trial also needs a binding of its own.
+ */
+function bindingFor(trial: string): object {
+  const objectSelector = { matchLabels: { trial } };
+  return { policyName: metadata.name, matchResources: { objectSelector } };
 }
 
 function creationOf(group: string, resource: string): object {
@@ -82,7 +91,8 @@ function creationOf(group: string, resource: string): object {
   return { resourceRules: [{ ...rule, resources: [resource], resourceNames: [metadata.name] }] };
 }
 
-async function untilRefused(api: Api, path: string, trial: object, text: string): Promise<void> {
+async function untilRefused(api: Api, path: string, given: object, text: string): Promise<void> {
+  const trial = { ...given, metadata: { ...metadata, labels: { trial: text } } };
   let answer = '';
   const waiting = { withinMs: MAX_WAIT_MS, everyMs: 50, detail: () => `: ${answer}` };
   await eventually('the admission policies are loaded', waiting, async () => {
