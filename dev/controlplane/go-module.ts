@@ -48,7 +48,7 @@ const helm3 = (version: string): string[] => [
   `-X helm.sh/helm/v3/internal/version.version=${version}`,
   ...['pkg/lint/rules', 'pkg/chartutil'].flatMap((path) => [
     `-X helm.sh/helm/v3/${path}.k8sVersionMajor=1`,
-    `-X helm.sh/helm/v3/${path}.k8sVersionMinor=36`,
+    `-X helm.sh/helm/v3/${path}.k8sVersionMinor=37`,
   ]),
 ];
 
@@ -114,7 +114,7 @@ export const toolSources: readonly ToolSource[] = [
   },
   frrK8s('frr-k8s-controller', 'cmd/frr-k8s-controller', 60),
   frrK8s('statuscleaner', 'cmd/statuscleaner', 5),
-  frrK8s('frr-status', 'frr-tools/status', 5),
+  frrK8s('frr-status', 'cmd/status', 5),
 ];
 
 /** The folder that holds the `go.mod` of a tool. */

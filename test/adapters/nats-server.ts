@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const cache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
 const usualBinary =
   process.env['TEST_ASSET_NATS_SERVER'] ??
-  join(cache, 'sluice/tools/nats-server-v2.15.2/nats-server');
+  join(cache, 'sluice/tools/nats-server-v2.15.4/nats-server');
 
 export interface NatsServer {
   readonly url: string;
