@@ -44,7 +44,7 @@ export async function openRoutingController(
   const options = { missesRemovedLabels: true, release };
   if (OVNKUBE === '') return { ...openOvnk(plane, FRR_NAMESPACE, options), logTail: () => '' };
   // Up to 1.3, RouteAdvertisements never start without the EgressIP controller.
-  const needed = release === 'newest' ? [] : egressFlags({ probing: 'off' });
+  const needed = release >= '1.4' ? [] : egressFlags({ probing: 'off' });
   const program = new Ovnkube(
     plane,
     plane.builtInKubeconfig,

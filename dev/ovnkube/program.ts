@@ -4,7 +4,12 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import type { BuiltInSettings } from '../emulators/built-in/controller.ts';
-import { RELEASE_NAMES, type ReleaseName } from '../emulators/built-in/releases.ts';
+import {
+  NEWEST,
+  RELEASE_NAMES,
+  type ReleaseName,
+  releaseOf,
+} from '../emulators/built-in/releases.ts';
 import { BUILT_IN_NAMESPACE } from '../emulators/built-in/requests.ts';
 import { type Child, newChild } from '../controlplane/child.ts';
 import type { ControlPlane } from '../controlplane/controlplane.ts';
@@ -21,16 +26,13 @@ export const ovnkubeOf = ({ OVNKUBE: path }: NodeJS.ProcessEnv): string =>
 
 export const OVNKUBE: string = ovnkubeOf(process.env);
 
-/** Only releases have this flag. Later commits still give the version of the last release. */
-const INTERCONNECT = '--enable-interconnect';
-
 /** That of the program, or else the one that OVN_RELEASE names for the stand-ins. */
 export function testedRelease(env: NodeJS.ProcessEnv = process.env): ReleaseName {
   const program = ovnkubeOf(env);
-  const ask = (flag: string): string => execFileSync(program, [flag], { encoding: 'utf8' });
-  let name: string | undefined = env['OVN_RELEASE'] || 'newest';
-  if (program !== '')
-    name = ask('--help').includes(INTERCONNECT) ? /\d+\.\d+/.exec(ask('--version'))?.[0] : 'newest';
+  const name =
+    program === ''
+      ? env['OVN_RELEASE'] || NEWEST
+      : /\d+\.\d+/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' }))?.[0];
   const known = RELEASE_NAMES.find((one) => one === name);
   if (known !== undefined) return known;
   throw new Error(`the release ${name} of OVN-Kubernetes is none of ${RELEASE_NAMES.join(', ')}`);
@@ -140,7 +142,7 @@ export class Ovnkube implements EgressIPController {
       `--cluster-subnets=${CLUSTER_SUBNETS}`,
       `--metrics-bind-address=${this.#metrics}`,
       '--gateway-mode=shared',
-      ...(testedRelease() === 'newest' ? [] : [INTERCONNECT]),
+      ...(releaseOf(testedRelease()).hasInterconnectFlag ? ['--enable-interconnect'] : []),
       ...this.#flags,
     ];
     return newChild({

@@ -168,7 +168,7 @@ describe('beside the cluster manager', () => {
     });
 
     it(`${title}: a hand-over is no outage, unless nobody takes the Lease`, async () => {
-      await beside(way, 'newest');
+      await beside(way, '1.5');
       await world.builtIn.resign();
       await world.advance(58_000);
       assert.deepEqual([(await statusNow()).code, await reasons()], [0, []]);

@@ -1,14 +1,19 @@
 /** How the releases of OVN-Kubernetes differ, for the stand-ins that play them. */
-export type ReleaseName = '1.0' | '1.1' | '1.2' | '1.3' | 'newest';
+export const RELEASE_NAMES = ['1.0', '1.1', '1.2', '1.3', '1.4', '1.5'] as const;
 
-export const RELEASE_NAMES: readonly ReleaseName[] = ['1.0', '1.1', '1.2', '1.3', 'newest'];
+export type ReleaseName = (typeof RELEASE_NAMES)[number];
+
+/** The stand-ins play this release unless a test names another. */
+export const NEWEST: ReleaseName = '1.5';
 
 /** The first and the last release with each trait. The commits are upstream's. */
 const TRAITS = {
+  /** The cluster manager has the flag `--enable-interconnect`. */
+  hasInterconnectFlag: ['1.0', '1.3'],
   /** `4cc860151`. */
-  givesMarks: ['1.1', 'newest'],
+  givesMarks: ['1.1', NEWEST],
   /** Nodes have `bridge-egress-ips`. All releases have `secondary-host-egress-ips`. */
-  hasBridgeLists: ['1.1', 'newest'],
+  hasBridgeLists: ['1.1', NEWEST],
   /** An address that has moved during a reboot stays in that list, until `2d4a479ca`. */
   keepsStaleEntries: ['1.1', '1.2'],
   /** Quick updates of that list overwrite each other, until `b95fc8081`. */
@@ -24,18 +29,18 @@ const TRAITS = {
   /** A RouteAdvertisements that stays refused keeps its first reason, until `00434fcac`. */
   keepsFirstReason: ['1.1', '1.3'],
   /** No route is updated while a router node lacks `node-primary-ifaddr`. */
-  needsIfaddr: ['1.3', 'newest'],
+  needsIfaddr: ['1.3', NEWEST],
   /** It cannot start while a network names a deleted RouteAdvertisements. No stand-in plays it. */
   needsAdvertisements: ['1.1', '1.3'],
   /** Copies of an FRRConfiguration have `allowas-in`, since `e08225fc3`. */
-  allowsOwnAsn: ['newest', 'newest'],
+  allowsOwnAsn: ['1.4', NEWEST],
   /** A neighbor with `dualStackAddressFamily` is refused, since `cc84a978d`. */
-  refusesDualStack: ['newest', 'newest'],
+  refusesDualStack: ['1.4', NEWEST],
 } as const;
 
 export type Release = Readonly<Record<keyof typeof TRAITS, boolean>>;
 
-export function releaseOf(name: ReleaseName = 'newest'): Release {
+export function releaseOf(name: ReleaseName = NEWEST): Release {
   const traits = Object.entries(TRAITS).map(([trait, [first, last]]) => [
     trait,
     first <= name && name <= last,

@@ -12,7 +12,7 @@ import {
   webhookFailure,
   type WebhookState,
 } from './policy.ts';
-import type { ReleaseName } from './releases.ts';
+import { NEWEST, type ReleaseName } from './releases.ts';
 import { Requests } from './requests.ts';
 
 interface Surroundings {
@@ -34,7 +34,7 @@ export class SimulatedBuiltIn {
   /** From its next start on, it obeys `spec.egressNodeSelector`. */
   obeysSelectors = false;
   /** What it plays from its next start on. */
-  release: ReleaseName = 'newest';
+  release: ReleaseName = NEWEST;
   /** Why the process has ended by itself, or ''. */
   exit = '';
   readonly #around: Surroundings;
