@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/instance: sluice
     app.kubernetes.io/component: publisher
     app.kubernetes.io/part-of: sluice
-    app.kubernetes.io/version: 0.15.0
+    app.kubernetes.io/version: 0.16.0
     app.kubernetes.io/managed-by: olm
 spec:
   maxUnavailable: 1
