@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseYamlDocuments } from '../adapters/yaml.ts';
-import { EGRESS_ASSIGNABLE, EGRESS_NODE_SELECTOR, type Labels } from '../core/annotations.ts';
+import { EGRESS_ASSIGNABLE, type Labels } from '../core/annotations.ts';
 import { HealthAgent } from './emulators/health-agent.ts';
 import type { Machine } from './emulators/https.ts';
 import { rangeObject } from './cluster/claim-objects.ts';
@@ -85,30 +85,15 @@ function sampleNode(number: number, labels: Labels, machine: Machine | undefined
 }
 
 /** Creates the objects of the first example. */
-export async function createTenants(api: Api, way: Way): Promise<void> {
+export async function createTenants(api: Api): Promise<void> {
   const text = readFileSync(join(repository, 'examples', 'two-tenants.yaml'), 'utf8');
-  for (const { value } of parseYamlDocuments(text)) {
-    const object = value as ApiObject;
-    const isOld = hasBuiltIn(way) && object.kind === 'EgressIP';
-    await api.apply(isOld ? forPlatformCrd(object, way) : object);
-  }
+  for (const { value } of parseYamlDocuments(text)) await api.apply(value as ApiObject);
 }
 
 /** Creates the range `sample`, from which every namespace may claim. */
-export async function createRange(api: Api, way: Way): Promise<void> {
+export async function createRange(api: Api): Promise<void> {
   const egressNodeSelector = { matchExpressions: [{ key: 'egress-pool', operator: 'Exists' }] };
-  const more = hasBuiltIn(way) ? {} : { egressNodeSelector };
-  await api.apply(rangeObject('sample', ['203.0.113.50-203.0.113.69'], more));
-}
-
-/** The platform's CRD has no egressNodeSelector. With pools, an annotation carries it. */
-function forPlatformCrd(egressIP: ApiObject, way: Way): ApiObject {
-  const { egressNodeSelector, ...spec } = egressIP['spec'] as {
-    egressNodeSelector: { matchLabels: Labels };
-  };
-  const terms = Object.entries(egressNodeSelector.matchLabels).map((term) => term.join('='));
-  const annotations = way === 'pools' ? { [EGRESS_NODE_SELECTOR]: terms.join() } : {};
-  return { ...egressIP, metadata: { ...egressIP.metadata, annotations }, spec };
+  await api.apply(rangeObject('sample', ['203.0.113.50-203.0.113.69'], { egressNodeSelector }));
 }
 
 /** Sets the infrastructure name, which aws-sync writes into tags. */

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { property } from '../../core/json.ts';
+import { NEWEST, type ReleaseName, releaseOf } from './built-in/releases.ts';
 import { BUILT_IN_ACCOUNT, BUILT_IN_NAMESPACE } from './built-in/requests.ts';
 import { type Api, type ApiObject, pathOf } from '../controlplane/api.ts';
 import { chartCrds } from '../controlplane/crd.ts';
@@ -18,16 +19,18 @@ export function sluiceCrd(): ApiObject {
   return crd;
 }
 
-/** The same as the platform has it: it prunes egressNodeSelector, conditions and unknown fields. */
-export function platformCrd(): ApiObject {
+/** As that release has it: it prunes conditions, unknown fields, and a selector that it ignores. */
+export function platformCrd(release: ReleaseName = NEWEST): ApiObject {
   const crd = sluiceCrd();
   const [version] = property(crd, 'spec', 'versions') as readonly unknown[];
-  for (const [name, field] of Object.entries({
-    spec: 'egressNodeSelector',
-    status: 'conditions',
-  })) {
+  const lacking = {
+    spec: releaseOf(release).obeysSelectors ? [] : ['egressNodeSelector'],
+    status: ['conditions'],
+  };
+  for (const [name, fields] of Object.entries(lacking)) {
     const part = property(version, 'schema', 'openAPIV3Schema', 'properties', name) as object;
-    Reflect.deleteProperty(property(part, 'properties') as object, field);
+    for (const field of fields)
+      Reflect.deleteProperty(property(part, 'properties') as object, field);
     Reflect.deleteProperty(part, 'x-kubernetes-preserve-unknown-fields');
   }
   return { ...crd, metadata: { name: crd.metadata.name } };
@@ -99,12 +102,14 @@ function deployment(release: number): ApiObject {
 export class NetworkOperator {
   readonly #api: Api;
   readonly #stop = new AbortController();
-  readonly #unchanging = [...identity, platformCrd(), ...markPolicy(), config];
+  readonly #unchanging: readonly ApiObject[];
   #release = 1;
   #running: Promise<void> | undefined;
 
-  constructor(api: Api) {
+  /** `release` is that of OVN-Kubernetes, whose CRD it applies. */
+  constructor(api: Api, release: ReleaseName = NEWEST) {
     this.#api = api;
+    this.#unchanging = [...identity, platformCrd(release), ...markPolicy(), config];
   }
 
   get objects(): readonly ApiObject[] {

@@ -34,6 +34,8 @@ describe('claims in each way', () => {
     if (way !== 'ask') world.builtIn.start();
     await begin(world);
     await claim('old');
+    // The built-in controller probes the nodes of a new selector in its next round.
+    await world.advance(5_000);
     assert.match(ready('old'), /^True/);
   }
 

@@ -21,6 +21,7 @@ describe('an address whose node dies while another joins', () => {
 
   it('has its cause and a remedy in status and why', async () => {
     world = claimsWorld({ way: wayOf('assist') });
+    world.builtIn.release = '1.3';
     world.builtIn.start();
     await world.writesOf(() => [world.start(), world.egressIP('web', ['10.0.2.1'])]);
     world.joining('new');

@@ -14,7 +14,7 @@ import type { StoredEvent } from '../../core/events/event.ts';
 import { subjectOf } from '../../core/events/subject.ts';
 import { EGRESSIPS, NODES } from '../../core/kinds.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
-import { select } from '../worlds/assist.ts';
+import { playRelease, select } from '../worlds/assist.ts';
 import { Site, type WayName } from './incident-world.ts';
 import { logOf, screenAt } from './stage.ts';
 
@@ -209,6 +209,7 @@ describe('the incidents in the output of tail', () => {
 
     it(`have a move after a ${name} that only a later decision names`, async () => {
       const world = await begin('assist');
+      await playRelease(world, '1.4');
       select(world, 'web-1', 'typo', false);
       await world.advance(10 * MINUTE);
       const sinceMs = world.nowMs;

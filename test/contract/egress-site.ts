@@ -9,7 +9,7 @@ import { startControlPlane } from '../../dev/controlplane/controlplane.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { platformCrd } from '../../dev/emulators/network-operator.ts';
 import { egressIPController } from '../../dev/ovnkube/choice.ts';
-import type { EgressIPController } from '../../dev/ovnkube/program.ts';
+import { type EgressIPController, testedRelease } from '../../dev/ovnkube/program.ts';
 import type { BuiltInSettings } from '../../dev/emulators/built-in/controller.ts';
 import { BUILT_IN_NAMESPACE, BUILT_IN_USER } from '../../dev/emulators/built-in/requests.ts';
 
@@ -31,7 +31,7 @@ export class EgressSite extends Cluster {
       const { api } = plane;
       const metadata = { name: BUILT_IN_NAMESPACE };
       await api.apply({ apiVersion: 'v1', kind: 'Namespace', metadata });
-      await api.apply(platformCrd());
+      await api.apply(platformCrd(testedRelease()));
       await eventually('EgressIPs are served', async () => {
         return (await api.call('GET', egressIPs)).status === 200;
       });

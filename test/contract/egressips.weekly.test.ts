@@ -1,6 +1,6 @@
 /** How the cluster manager assigns egress IPs. The rules are in docs/dev/built-in-controller.md. */
 import assert from 'node:assert/strict';
-import { HOST_CIDRS } from '../../core/annotations.ts';
+import { EGRESS_ASSIGNABLE, HOST_CIDRS } from '../../core/annotations.ts';
 import { egressIPs, markKey, nodeObject, nodes } from '../../dev/cluster/objects.ts';
 import { tested, whichManager } from '../../dev/ovnkube/choice.ts';
 import { BUILT_IN_LEASE } from '../../dev/emulators/built-in/requests.ts';
@@ -17,6 +17,13 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
 
   const edit = (name: string, changes: object): Promise<unknown> =>
     site.api.patch(`${egressIPs}/${name}`, changes);
+
+  /** From 1.5 on, this has the nodes probed, and each of them may cause the same patch again. */
+  async function placeFirst(name: string, address: string): Promise<string> {
+    const host = await site.place(name, address);
+    await site.pause();
+    return host;
+  }
 
   it('1: takes the least loaded labelled and Ready node, and never rebalances', async () => {
     await site.node('unlabelled');
@@ -161,7 +168,25 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
     if (!tested.reassignsAtStart) await site.assertNoReaction(() => site.manager.restart());
   });
 
-  describe('12: while a node lacks host-cidrs', () => {
+  it('12: from 1.4 on, a node without host-cidrs loses only its own addresses', async function () {
+    if (tested.stopsAtIncompleteNode) this.skip();
+    const annotate = (node: string, cidrs: string | null | undefined): Promise<unknown> =>
+      site.api.patch(`${nodes}/${node}`, { metadata: { annotations: { [HOST_CIDRS]: cidrs } } });
+    await site.post(nodes, { apiVersion: 'v1', kind: 'Node', metadata: { name: 'joining' } });
+    await site.startWith('a');
+    await site.place('e', '10.0.1.1');
+    const cidrs = site.nodes.objects.get('a')?.metadata.annotations?.[HOST_CIDRS];
+    await annotate('a', null);
+    await site.untilAssigned('e', '');
+    await annotate('a', cidrs);
+    await site.untilAssigned('e', '10.0.1.1 on a');
+  });
+
+  describe('12: up to 1.3, while a node lacks host-cidrs', () => {
+    before(function () {
+      if (!tested.stopsAtIncompleteNode) this.skip();
+    });
+
     const repair = (): Promise<unknown> =>
       site.api.patch(`${nodes}/joining`, {
         metadata: { annotations: { [HOST_CIDRS]: '["10.0.0.250/16"]' } },
@@ -208,6 +233,7 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
   describe('13: an EgressIP with an invalid address', () => {
     it('gets no node, and a mark only at a start', async () => {
       await site.startWith('a', 'b');
+      await placeFirst('other', '10.0.1.9');
       await site.assertNoReaction(() => site.request('typo', ['10.0.1.1', '10.0.1.256']));
       await site.manager.restart();
       await site.until('the mark is added', () => site.markOf('typo') !== undefined);
@@ -216,11 +242,80 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
 
     it('keeps its valid address on an unusable node, until it is corrected', async () => {
       await site.startWith('a', 'b');
-      const host = await site.place('e', '10.0.1.1');
+      const host = await placeFirst('e', '10.0.1.1');
       await site.assertNoReaction(() => edit('e', { spec: { egressIPs: ['10.0.1.1', 'typo'] } }));
       await site.assertNoReaction(() => site.setReady(host, false));
       await edit('e', { spec: { egressIPs: ['10.0.1.1'] } });
       await site.untilAssigned('e', new RegExp(`on [^${host}]$`));
+    });
+  });
+
+  it('14: stores a selector, and the default of an omitted one, only from 1.5 on', async () => {
+    await site.request('omitted', ['10.0.1.1']);
+    await site.egressIP('given', ['10.0.1.2'], { pool: 'p' });
+    const stored = ['omitted', 'given'].map(async (name) => {
+      return (await site.api.get(`${egressIPs}/${name}`)).spec.egressNodeSelector;
+    });
+    const byDefault = { matchExpressions: [{ key: EGRESS_ASSIGNABLE, operator: 'Exists' }] };
+    const kept = [byDefault, { matchLabels: { pool: 'p' } }];
+    assert.deepEqual(
+      await Promise.all(stored),
+      tested.obeysSelectors ? kept : [undefined, undefined],
+    );
+  });
+
+  describe('14: from 1.5 on, a selector', () => {
+    before(function () {
+      if (!tested.obeysSelectors) this.skip();
+    });
+
+    /** The EgressIP e is on p1, which is the only node of its pool and lacks the egress label. */
+    async function startPool(): Promise<void> {
+      await site.node('p1', { labels: { pool: 'p' } });
+      await site.startWith('a');
+      await site.egressIP('e', ['10.0.1.1'], { pool: 'p' });
+      await site.untilAssigned('e', '10.0.1.1 on p1');
+      await site.pause();
+    }
+
+    it('replaces the label, and gets no warning while its nodes await a probe', async () => {
+      await startPool();
+      const reasons = [...site.events.objects.values()].map(({ reason }) => reason);
+      assert.ok(!reasons.includes('NoMatchingNodeFound'), site.snapshot());
+      assert.equal(await site.place('plain', '10.0.1.2'), 'a');
+    });
+
+    it('loses a node that another one still selects', async () => {
+      await startPool();
+      await site.place('plain', '10.0.1.2');
+      await site.label('p1', { ...labelled, pool: null });
+      await site.untilAssigned('e', '');
+      await site.label('a', { pool: 'p' });
+      await site.untilAssigned('e', '10.0.1.1 on a');
+    });
+
+    it('leaves its address without a node until the new pool is probed', async () => {
+      await startPool();
+      await site.node('q1', { labels: { pool: 'q' } });
+      await site.pause();
+      const { length } = site.egressIPs.history;
+      await edit('e', { spec: { egressNodeSelector: { matchLabels: { pool: 'q' } } } });
+      await site.untilAssigned('e', '10.0.1.1 on q1');
+      const later = site.egressIPs.history.slice(length);
+      assert.ok(later.some(({ object }) => object.status?.items?.length === 0));
+    });
+
+    it('that is invalid keeps its address on an unusable node, until it is corrected', async () => {
+      await startPool();
+      const select = (operator: string): Promise<unknown> => {
+        const matchExpressions = [{ key: 'pool', operator, values: ['p'] }];
+        return edit('e', { spec: { egressNodeSelector: { matchLabels: null, matchExpressions } } });
+      };
+      await site.assertNoReaction(() => select('in'));
+      await site.assertNoReaction(() => site.node('p2', { labels: { pool: 'p' } }));
+      await site.assertNoReaction(() => site.setReady('p1', false));
+      await select('In');
+      await site.untilAssigned('e', '10.0.1.1 on p2');
     });
   });
 
@@ -235,7 +330,7 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
 
     it('stays on its node, but does not return to it before the entry has gone', async () => {
       await site.startWith('a', 'b');
-      const host = await site.place('e', '10.0.1.1');
+      const host = await placeFirst('e', '10.0.1.1');
       await site.assertNoReaction(() => list(host, '10.0.1.1/32'));
       if (!tested.reassignsAtStart) await site.assertNoReaction(() => site.manager.restart());
       await site.setLabel(host, false);
@@ -250,6 +345,7 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
       await site.node('plain', { ready: false });
       await list('plain', '10.0.1.1/16');
       await site.startWith('a');
+      await placeFirst('other', '10.0.1.9');
       await site.assertNoReaction(() => site.request('e', ['10.0.1.1']));
       await site.assertNoReaction(() => list('plain'));
       await edit('e', { metadata: { labels: { edited: 'yes' } } });

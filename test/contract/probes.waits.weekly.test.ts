@@ -5,7 +5,7 @@ import { nodeObject, nodes } from '../../dev/cluster/objects.ts';
 import { freePort } from '../../dev/controlplane/port.ts';
 import { HealthAgent } from '../../dev/emulators/health-agent.ts';
 import { NodePort } from '../../dev/emulators/node-port.ts';
-import { whichManager } from '../../dev/ovnkube/choice.ts';
+import { tested, whichManager } from '../../dev/ovnkube/choice.ts';
 import { steps } from '../hooks.ts';
 import { EgressSite, labelled } from './egress-site.ts';
 
@@ -51,14 +51,26 @@ describe(`the contract for probes, with ${whichManager}`, function () {
     for (const name of ['e', 'other']) await site.untilAssigned(name, /on a$/);
   });
 
-  it('8: uses a node when its label returns, although it has died meanwhile', async () => {
+  /** The node has died while it was not probed. The step may make it eligible. */
+  async function assertUsesDeadNode(step: () => Promise<void>, isUsed: boolean): Promise<void> {
+    const { length } = site.egressIPs.history;
+    await step();
+    if (isUsed) await site.untilAssigned('e', '10.0.1.1 on a');
+    else await sleep(ROUND_MS + 1_000);
+    await site.untilAssigned('e', '');
+    const later = site.egressIPs.history.slice(length);
+    assert.equal(
+      later.some(({ object }) => object.status?.items?.length === 1),
+      isUsed,
+    );
+  }
+
+  it('8: only up to 1.4, uses a node that has died before its label returns', async () => {
     await site.setLabel('a', false);
     await site.untilAssigned('e', '');
     health.silence();
     await sleep(2 * ROUND_MS);
-    await site.setLabel('a', true);
-    await site.untilAssigned('e', '10.0.1.1 on a');
-    await site.untilAssigned('e', '');
+    await assertUsesDeadNode(() => site.setLabel('a', true), !tested.forgetsReachability);
   });
 
   it('8: avoids a node that is NotReady when its label returns', async () => {
@@ -68,17 +80,10 @@ describe(`the contract for probes, with ${whichManager}`, function () {
     for (const name of ['e', 'other']) await site.untilAssigned(name, '');
     health.silence();
     await site.setReady('a', false);
-    const { length } = site.egressIPs.history;
-    await site.setLabel('a', true);
-    await sleep(ROUND_MS + 1_000);
-    const later = site.egressIPs.history.slice(length);
-    const items = later.flatMap(({ object }) => object.status?.items ?? []);
-    assert.deepEqual(items, []);
+    await assertUsesDeadNode(() => site.setLabel('a', true), false);
   });
 
-  it('8: uses that node as soon as it is Ready, before it has probed it', async () => {
-    await site.setReady('a', true);
-    await site.untilAssigned('e', '10.0.1.1 on a');
-    await site.untilAssigned('e', '');
+  it('8: only up to 1.4, uses that node as soon as it is Ready', async () => {
+    await assertUsesDeadNode(() => site.setReady('a', true), !tested.forgetsReachability);
   });
 });

@@ -58,7 +58,8 @@ describe('the pods of a deleted claim', () => {
     if (way !== 'ask') world.builtIn.start();
     await begin(world);
     for (const team of teams) addClaim(world, team);
-    await world.advance(2_000);
+    // The built-in controller probes the nodes of a new selector in its next round.
+    await world.advance(7_000);
     assertLeavesWith('web');
   }
 

@@ -3,6 +3,7 @@ import { EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../core/annotations.ts';
 import { property } from '../../core/json.ts';
 import { EGRESSIPS, EVENTS, NODES } from '../../core/kinds.ts';
 import { wayOf } from '../../core/ways.ts';
+import type { ReleaseName } from '../../dev/emulators/built-in/releases.ts';
 import { World, type WorldOptions } from './world.ts';
 
 /** Another `way` is that of the publisher alone. */
@@ -14,6 +15,13 @@ export async function startBoth(world: World): Promise<void> {
   world.builtIn.start();
   world.start();
   await world.advance(10_500);
+}
+
+/** Replaces the running built-in controller with that of this release. */
+export async function playRelease(world: World, release: ReleaseName): Promise<void> {
+  world.builtIn.release = release;
+  await world.builtIn.restart();
+  await world.settle();
 }
 
 /** Gives the EgressIP the selector `pool=POOL`. */

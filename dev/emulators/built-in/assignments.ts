@@ -42,9 +42,10 @@ export class Assignments {
   async #write(egressIP: KubeObject): Promise<boolean> {
     const { name } = egressIP.metadata;
     const memory = this.#memory;
-    if (hasInvalidAddress(egressIP)) return true;
+    if (!memory.noteSelector(egressIP) || hasInvalidAddress(egressIP)) return true;
     if (memory.trusts(egressIP)) memory.adopt(egressIP);
-    if (!memory.assign(egressIP)) await this.#requests.recordNoNode(egressIP);
+    const isComplete = memory.assign(egressIP);
+    if (!isComplete && !memory.awaitsProbe(egressIP)) await this.#requests.recordNoNode(egressIP);
     const assigned = memory.itemsOf(name);
     const items = assigned.filter((item) => this.#cloud?.isConfirmed(item) ?? true);
     const isEarly = this.#cloud !== undefined && !this.hearsCloud && itemsIn(egressIP).length === 0;

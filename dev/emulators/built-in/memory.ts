@@ -11,6 +11,9 @@ import type { Release } from './releases.ts';
 
 const FIRST_MARK = 50_000;
 
+/** Whether a node with these labels is one for egress IPs. */
+export type Selection = (labels: Labels) => boolean;
+
 export const itemsIn = (egressIP: KubeObject): readonly Item[] =>
   listOf(property(egressIP['status'], 'items')).map((item) => ({
     node: textOf(property(item, 'node')),
@@ -40,30 +43,51 @@ export class Memory {
   readonly nodes = new Map<string, EgressNode>();
   readonly release: Release;
   readonly #cloud: boolean;
-  readonly #obeysSelectors: boolean;
+  /** The last valid selector of each EgressIP. */
+  readonly #selectors = new Map<string, Selector>();
   readonly #items = new Map<string, readonly Item[]>();
   readonly #marks = new Map<string, string>();
   #nextMark = FIRST_MARK;
   #choices = 0;
 
-  constructor(cloud: boolean, obeysSelectors: boolean, release: Release) {
+  constructor(cloud: boolean, release: Release) {
     this.release = release;
     this.#cloud = cloud;
-    this.#obeysSelectors = obeysSelectors;
   }
 
   /** The nodes that the EgressIP may use. */
-  selectorIn(egressIP: KubeObject | undefined): Selector {
+  selectorIn(egressIP: KubeObject): Selector {
     const field = property(egressIP, 'spec', 'egressNodeSelector');
-    return compile(this.#obeysSelectors && isObject(field) ? selectorOf(field) : undefined);
+    return compile(this.release.obeysSelectors && isObject(field) ? selectorOf(field) : undefined);
   }
 
-  /** Whether a node with these labels is one for egress IPs. */
-  selectionOf(egressIPs: Iterable<KubeObject>): (labels: Labels) => boolean {
-    const selectors = this.#obeysSelectors
-      ? [...egressIPs].map((one) => this.selectorIn(one))
-      : [compile(undefined)];
-    return (labels) => selectors.some((one) => one.matches(labels));
+  /** From now on, the nodes of its selector are probed. False if that selector is invalid. */
+  noteSelector(egressIP: KubeObject): boolean {
+    const selector = this.selectorIn(egressIP);
+    if (selector.problem === undefined) this.#selectors.set(egressIP.metadata.name, selector);
+    return selector.problem === undefined;
+  }
+
+  selection(): Selection {
+    const all = this.release.obeysSelectors ? this.#selectors.values() : [compile(undefined)];
+    const distinct = [...new Map([...all].map((one) => [one.text, one])).values()];
+    return (labels) => distinct.some((one) => one.matches(labels));
+  }
+
+  /** None of its nodes is usable, and one of them has not been probed yet. */
+  awaitsProbe(egressIP: KubeObject): boolean {
+    if (!this.release.forgetsReachability || this.#usableBy(egressIP).length > 0) return false;
+    const selector = this.selectorIn(egressIP);
+    return this.nodes
+      .values()
+      .some((one) => one.isEligible && one.reachable === undefined && selector.matches(one.labels));
+  }
+
+  #usableBy(egressIP: KubeObject): readonly EgressNode[] {
+    const selector = this.selectorIn(egressIP);
+    return [...this.nodes.values()].filter(
+      (one) => one.isAvailable && selector.matches(one.labels),
+    );
   }
 
   itemsOf(name: string): readonly Item[] {
@@ -78,8 +102,10 @@ export class Memory {
   }
 
   trusts(egressIP: KubeObject): boolean {
-    const valid = itemsIn(egressIP).filter(({ node }) => this.nodes.get(node)?.isUsable);
-    return this.release.trustsStatuses && valid.length === addressesIn(egressIP).length;
+    if (!this.release.trustsStatuses) return false;
+    const usable = this.#usableBy(egressIP).map(({ name }) => name);
+    const valid = itemsIn(egressIP).filter(({ node }) => usable.includes(node));
+    return valid.length === addressesIn(egressIP).length;
   }
 
   adopt(egressIP: KubeObject): void {
@@ -89,16 +115,14 @@ export class Memory {
 
   forget(name: string): void {
     this.#items.delete(name);
+    this.#selectors.delete(name);
   }
 
   /** Keeps what may stay, and finds nodes for the rest. False if an address has none. */
   assign(egressIP: KubeObject): boolean {
     const { name } = egressIP.metadata;
     const addresses = addressesIn(egressIP);
-    const selector = this.selectorIn(egressIP);
-    const usable = [...this.nodes.values()].filter(
-      ({ isUsable, labels }) => isUsable && selector.matches(labels),
-    );
+    const usable = this.#usableBy(egressIP);
     const items = this.itemsOf(name).filter(
       (item) =>
         addresses.some(({ text }) => text === item.egressIP) &&
@@ -106,8 +130,9 @@ export class Memory {
     );
     this.#items.set(name, items);
     // It compares each address with those of all hosts, and gives up at one that lists none.
-    const mayChoose = this.nodes.values().every(({ hasHostCidrs }) => hasHostCidrs);
-    for (const address of mayChoose ? addresses : []) {
+    const givesUp =
+      this.release.stopsAtIncompleteNode && this.nodes.values().some((one) => !one.hasHostCidrs);
+    for (const address of givesUp ? [] : addresses) {
       const owner = this.ownerOf(address.text);
       if (owner === name) continue;
       const isTaken = owner !== undefined || this.nodes.values().some((one) => one.lists(address));

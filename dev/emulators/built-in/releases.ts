@@ -26,6 +26,12 @@ const TRAITS = {
   trustsStatuses: ['1.0', '1.1'],
   /** Each start chooses all nodes anew, from that commit until `ddb32d433`. */
   reassignsAtStart: ['1.2', '1.2'],
+  /** No address gets a node while any node lacks `host-cidrs`, until `84dbd13d4`. */
+  stopsAtIncompleteNode: ['1.0', '1.3'],
+  /** The CRD has `egressNodeSelector`, and it replaces the label, since `8e0636ed0`. */
+  obeysSelectors: ['1.5', NEWEST],
+  /** A round forgets whether a node that it does not probe was reachable, since `89a283b3f`. */
+  forgetsReachability: ['1.5', NEWEST],
   /** A RouteAdvertisements that stays refused keeps its first reason, until `00434fcac`. */
   keepsFirstReason: ['1.1', '1.3'],
   /** No route is updated while a router node lacks `node-primary-ifaddr`. */

@@ -31,8 +31,6 @@ export class SimulatedBuiltIn {
   webhook: WebhookState = 'up';
   /** This is its current or last process. */
   controller: BuiltInController | undefined;
-  /** From its next start on, it obeys `spec.egressNodeSelector`. */
-  obeysSelectors = false;
   /** What it plays from its next start on. */
   release: ReleaseName = NEWEST;
   /** Why the process has ended by itself, or ''. */
@@ -52,11 +50,7 @@ export class SimulatedBuiltIn {
     const { cluster: simulated, clock, prober } = this.#around;
     const cluster = { watch: simulated.watch.bind(simulated), request: this.#serve.bind(this) };
     const stop = new AbortController();
-    const settings = {
-      ...this.#settings,
-      obeysSelectors: this.obeysSelectors,
-      release: this.release,
-    };
+    const settings = { ...this.#settings, release: this.release };
     const controller = new BuiltInController({ cluster, clock, prober }, settings);
     this.controller = controller;
     this.exit = '';

@@ -30,7 +30,7 @@ describe('an egressNodeSelector that vanishes with the CRD', function () {
   after(() => system?.stop());
 
   async function hideField(isHidden: boolean): Promise<void> {
-    await system.api.apply(isHidden ? platformCrd() : sluiceCrd());
+    await system.api.apply(isHidden ? platformCrd('1.4') : sluiceCrd());
     await eventually('the CRD is served', async () => {
       const { status, body } = await system.api.call('GET', web);
       return status === 200 && (body.spec.egressNodeSelector === undefined) === isHidden;

@@ -30,7 +30,7 @@ import { HealthAgent } from '../../../dev/emulators/health-agent.ts';
 import { NetworkOperator } from '../../../dev/emulators/network-operator.ts';
 import { NodePort } from '../../../dev/emulators/node-port.ts';
 import { egressIPController } from '../../../dev/ovnkube/choice.ts';
-import type { EgressIPController } from '../../../dev/ovnkube/program.ts';
+import { type EgressIPController, testedRelease } from '../../../dev/ovnkube/program.ts';
 import {
   BUILT_IN_ACCOUNT,
   BUILT_IN_LEASE,
@@ -106,7 +106,7 @@ export class Site extends Cluster {
     super(chart.plane);
     this.chart = chart;
     chart.runsAllReplicas = options.allReplicas ?? false;
-    this.operator = new NetworkOperator(this.api);
+    this.operator = new NetworkOperator(this.api, testedRelease());
     this.programs = join(this.plane.folder, 'programs');
     this.#options = options;
   }

@@ -5,6 +5,7 @@ import { property } from '../../../core/json.ts';
 import { EGRESSIPS, NODES } from '../../../core/kinds.ts';
 import { wayOf } from '../../../core/ways.ts';
 import { seeded } from '../../../dev/every.ts';
+import { NEWEST, type ReleaseName } from '../../../dev/emulators/built-in/releases.ts';
 import { SimulatedCloud } from '../../../simulation/cloud.ts';
 import { seeds, TIMEOUT_MS } from '../../seeds.ts';
 import { addClaim, claimsWorld, reasonOf, statusOf } from '../../worlds/claims.ts';
@@ -19,8 +20,9 @@ describe('assist finishes what the built-in controller leaves', function () {
   let world: World;
   afterEach(() => world.end());
 
-  async function begin(cloud?: SimulatedCloud): Promise<void> {
+  async function begin(release: ReleaseName, cloud?: SimulatedCloud): Promise<void> {
     world = claimsWorld({ way: wayOf('assist'), cloud });
+    world.builtIn.release = release;
     world.builtIn.start();
     world.start();
     await world.advance(10_000);
@@ -32,7 +34,7 @@ describe('assist finishes what the built-in controller leaves', function () {
     });
 
   it('when a node dies while another joins, and no node is empty', async () => {
-    await begin();
+    await begin('1.3');
     await world.writesOf(() => [create('x'), addClaim(world, 'shop')], 5_000);
     const [dead, other] = [world.nodesOf('claim.shop.web'), world.nodesOf('x')];
     assert.notEqual(dead, other);
@@ -53,7 +55,7 @@ describe('assist finishes what the built-in controller leaves', function () {
 
   it('and rests after three attempts if that controller is down, also on a cloud', async () => {
     for (const cloud of [undefined, new SimulatedCloud()]) {
-      await begin(cloud);
+      await begin(NEWEST, cloud);
       await world.builtIn.stop();
       assert.equal((await world.writesOf(() => create('x'), 300_000)).length, 3);
       assert.deepEqual(await world.writesOf(() => world.restart()), []);
@@ -65,7 +67,10 @@ describe('assist finishes what the built-in controller leaves', function () {
     let reminded = 0;
     for (let seed = 1; seed <= SEEDS; seed++) {
       const { one } = seeded(seed);
-      await begin(seed % 3 === 0 ? new SimulatedCloud() : undefined);
+      await begin(
+        seed % 2 === 0 ? NEWEST : '1.3',
+        seed % 3 === 0 ? new SimulatedCloud() : undefined,
+      );
       const dead = new Set<string>();
       const drain = (value: string | null) => (node: string) =>
         world.patch(`${NODES}/${node}`, {
