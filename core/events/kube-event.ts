@@ -34,7 +34,6 @@ export type KubeEventReason =
   | 'WriteRefused'
   | 'WriteFailed'
   /** On a CUDNBgpConfig or CUDNBgpRouting. */
-  | 'NestedVirtualizationOff'
   | 'SpokesShareASN'
   | 'Ready'
   | 'Deleting';

@@ -58,7 +58,7 @@ const clouds: Readonly<Record<string, Cloud>> = {
       'networkconnectivity.projects.locations.spokes.list',
       'networkconnectivity.projects.locations.spokes.patch',
     ],
-    seen: ['pageToken=', 'INVALID_USAGE', '"code":9', '=RESTART', 'updateMask=labels'],
+    seen: ['pageToken=', 'INVALID_USAGE', '"code":9', '=REFRESH', 'updateMask=labels'],
     mistakes: [
       ['"peerAsn"', '"peerASN"', /patch request\.bgpPeers\.0: Unrecognized key: "peerASN"/],
       ['"ACTIVE"', '"READY"', /list reply\.spokes\.0\.state: Invalid option/],

@@ -17,7 +17,6 @@ type OperationError = { readonly code: string; readonly message: string };
 
 export class GcpEmulator {
   writeMs = 4_000;
-  restartMs = 60_000;
   mostPeers = 128;
   /** Of the list of operations. */
   pageSize = 20;
@@ -56,8 +55,6 @@ export class GcpEmulator {
       selfLink: `${COMPUTE}/zones/${zone}/instances/${name}`,
       status: 'RUNNING',
       creationTimestamp: new Date(this.operations.nowMs()).toISOString(),
-      machineType: `${COMPUTE}/zones/${zone}/machineTypes/n2-standard-4`,
-      cpuPlatform: 'Intel Cascade Lake',
       canIpForward,
       fingerprint: `${++this.#version}`,
       disks: [{ boot: true }],
@@ -154,25 +151,24 @@ export class GcpEmulator {
 
   #update(instance: JsonObject, body: unknown, { searchParams }: URL): Reply {
     const sent = body as JsonObject;
-    const nested = (json: unknown): unknown =>
-      property(json, 'advancedMachineFeatures', 'enableNestedVirtualization');
-    const restarts = nested(sent) !== nested(instance);
     if (Object.keys(instance).some((key) => !(key in sent))) return refusal(503, 'backendError');
     if (sent['fingerprint'] !== instance['fingerprint']) return refusal(412, 'conditionNotMet');
-    if (restarts && searchParams.get('mostDisruptiveAllowedAction') !== 'RESTART')
-      return refusal(400, 'invalid', 'This change needs RESTART.');
-    const constraint = restarts ? 'compute.disableNestedVirtualization' : 'compute.vmCanIpForward';
-    if (this.constraints.has(constraint))
-      return refusal(412, 'conditionNotMet', `Constraint constraints/${constraint} violated.`);
-    if (restarts && /\/(e2|n2d|t2a)-[^/]*$/.test(textOf(instance['machineType'])))
-      return refusal(400, 'invalid', 'This machine type has no nested virtualization.');
+    if (this.constraints.has('compute.vmCanIpForward'))
+      return refusal(
+        412,
+        'conditionNotMet',
+        'Constraint constraints/compute.vmCanIpForward violated.',
+      );
     const name = textOf(instance['name']);
     const error = this.instanceError && { errors: [this.instanceError] };
-    if (restarts && error === undefined) this.alter(name, { status: 'STOPPING' });
     const effect = (): unknown =>
       this.instances.set(name, { ...sent, fingerprint: `${++this.#version}` });
-    const ms = restarts ? this.restartMs : this.writeMs;
-    const operation = this.operations.start(searchParams.get('requestId') ?? '', ms, effect, error);
+    const operation = this.operations.start(
+      searchParams.get('requestId') ?? '',
+      this.writeMs,
+      effect,
+      error,
+    );
     return this.#reply(operation, textOf(instance['selfLink']), SLUICE);
   }
 

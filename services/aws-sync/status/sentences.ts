@@ -76,17 +76,10 @@ export const undoneText = ({
   `Sluice may have undone a change by ${list(otherWriters)}, who wrote to the ` +
   `${traitsOf(region).server} ${server} at the same moment: repeat that change if it is missing`;
 
-const checkText = ({
-  sourceDestCheck,
-  interface: id,
-  region,
-  restarts,
-}: InterfaceChange): string =>
-  restarts
-    ? `restart ${lastOf(id)} with nested virtualization`
-    : traitsOf(region).cloud === 'aws'
-      ? `turn the source/destination check of ${id} ${sourceDestCheck}`
-      : `turn IP forwarding of ${lastOf(id)} ${sourceDestCheck === 'off' ? 'on' : 'off'}`;
+const checkText = ({ sourceDestCheck, interface: id, region }: InterfaceChange): string =>
+  traitsOf(region).cloud === 'aws'
+    ? `turn the source/destination check of ${id} ${sourceDestCheck}`
+    : `turn IP forwarding of ${lastOf(id)} ${sourceDestCheck === 'off' ? 'on' : 'off'}`;
 
 const lastOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 

@@ -129,7 +129,7 @@ export async function gcp(folder: string): Promise<Cloud<GcpEmulator>> {
     emulator: cloud,
     env,
     secret,
-    spec: { platform: 'GCP', gcp: { ...place, enableNestedVirtualization: false } },
+    spec: { platform: 'GCP', gcp: place },
     machine: (name, address) => cloud.machine(name, address),
     answers: (node, address, neighbor) => {
       cloud.operations.settle();

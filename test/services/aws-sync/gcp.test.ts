@@ -21,6 +21,22 @@ async function ready(nodes = 3): Promise<GcpBench> {
 }
 
 describe('aws-sync on Google Cloud', () => {
+  it('restarts no new instance, even for a config that 0.15.0 has logged', async () => {
+    const bench = new GcpBench(3, false, { nestedVirtualization: true });
+    const lasting = (): unknown[] =>
+      [...bench.gcp.instances.values()].map((one) => ({ ...one, canIpForward: 0, fingerprint: 0 }));
+    const before = lasting();
+    const allowed: (string | null)[] = [];
+    bench.gcp.fault = ({ method, url }) => {
+      if (method === 'PUT')
+        allowed.push(new URL(url).searchParams.get('mostDisruptiveAllowedAction'));
+      return undefined;
+    };
+    await bench.run(30 * MINUTE);
+    assert.deepEqual(allowed, ['REFRESH', 'REFRESH', 'REFRESH']);
+    assert.deepEqual([lasting(), bench.peers], [before, ours(1, 2, 3)]);
+  });
+
   it('no longer asks for the instance of a deleted node, although it restores checks', async () => {
     const bench = new GcpBench(2, false, { restoreSourceDestCheck: true });
     await untilReady(bench, 10);

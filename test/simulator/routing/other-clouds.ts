@@ -95,7 +95,7 @@ function google(nowMs: () => number): OtherCloud {
     peers,
     neighbors: ['10.0.0.5', '10.0.0.6'],
     asn: 64_512,
-    spec: { platform: 'GCP', gcp: { ...gcp, enableNestedVirtualization: false } },
+    spec: { platform: 'GCP', gcp },
     open: (wiring) => openGcpCloud({ ...wiring, env, random: Math.random }),
     addForeign: (name, peerIpAddress) => {
       const own = { interfaceName: 'if-0', ipAddress: '10.0.0.5', peerAsn: 65_001 };
