@@ -25,6 +25,7 @@ const upgrades = [
   ['7e31c54', '--reset-then-reuse-values'],
   ['7a0b666', '--reset-then-reuse-values'],
   ['d2fe2ed', '--reset-then-reuse-values'],
+  ['4c75e0b', '--reset-then-reuse-values'],
 ] as const;
 
 const eventsOf = async (cluster: Cluster): Promise<string[]> =>
