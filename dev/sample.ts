@@ -73,7 +73,7 @@ function sampleNode(number: number, labels: Labels, machine: Machine | undefined
       containerRuntimeVersion: 'cri-o://1.33.1',
       kernelVersion: '6.12.0',
       kubeProxyVersion: '',
-      kubeletVersion: 'v1.36.3',
+      kubeletVersion: 'v1.37.4',
       machineID: '',
       operatingSystem: 'linux',
       osImage: 'Sample (no real machine)',

@@ -1,6 +1,5 @@
-# The input of frr-k8s: the BGP sessions of the nodes that an object selects. Where the original
-# gives ASNs the format int32, which newer API servers hold against its own bound, this one has
-# int64 as frr-k8s has since 0.0.24.
+# The input of frr-k8s: the BGP sessions of the nodes that an object selects. It has the fields and
+# defaults of 0.0.27, except those for EVPN, next hops and prepending.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -103,6 +102,14 @@ spec:
                                 interface: { type: string }
                                 asn:
                                   { type: integer, format: int64, minimum: 0, maximum: 4294967295 }
+                                localASN:
+                                  { type: integer, format: int64, minimum: 1, maximum: 4294967295 }
+                                allowAsIn: { type: string }
+                                addressFamilies:
+                                  type: array
+                                  maxItems: 2
+                                  default: [unicast]
+                                  items: { type: string, enum: [unicast, evpn] }
                                 dynamicASN: { type: string, enum: [internal, external] }
                                 sourceaddress: { type: string }
                                 port: { type: integer, minimum: 0, maximum: 16384 }

@@ -1,5 +1,5 @@
 /**
- * How frr-k8s merges the FRRConfigurations of a node: rules and error messages of v0.0.21 (rule
+ * How frr-k8s merges the FRRConfigurations of a node: rules and error messages of v0.0.27 (rule
  * B6).
  */
 import { parseCidr } from '../../../core/address.ts';
@@ -137,6 +137,7 @@ function neighborOf(
     password: n.password ?? '',
     bfdProfile: n.bfdProfile ?? '',
     multihop: n.ebgpMultiHop ?? false,
+    localAsn: n.localASN ?? 0,
     family: familyOf(n),
     hold,
     keepalive,
@@ -214,6 +215,8 @@ export interface MergedNeighbor {
   /** '' = without BFD. */
   readonly bfdProfile: string;
   readonly multihop: boolean;
+  /** The AS number that this neighbor sees in place of the router's; 0 = none. */
+  readonly localAsn: number;
   readonly family: Family;
   /** In seconds, as the next two. */
   readonly hold: number;
@@ -259,13 +262,14 @@ const equal: readonly (readonly [keyof MergedNeighbor, string])[] = [
   ['port', 'multiple ports'],
   ['source', 'multiple source addresses'],
   ['password', 'multiple passwords'],
-  // From 0.0.23 on, an object without a profile goes with any.
+  // From 0.0.23 on, an object without a profile goes with any. Sluice must also suit older ones.
   ['bfdProfile', 'multiple bfd profiles'],
   ['multihop', 'conflicting ebgp-multihop'],
   ['family', 'conflicting advertiseDualStack'],
   ['hold', 'multiple hold times'],
   ['keepalive', 'multiple keepalive times'],
   ['connect', 'multiple connect times'],
+  ['localAsn', 'multiple localASNs'],
 ];
 
 function joined(first: MergedNeighbor, other: MergedNeighbor): MergedNeighbor {

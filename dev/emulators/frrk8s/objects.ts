@@ -36,6 +36,7 @@ export interface Neighbor {
   readonly keepaliveTime?: string;
   readonly connectTime?: string;
   readonly ebgpMultiHop?: boolean;
+  readonly localASN?: number;
   readonly bfdProfile?: string;
   readonly enableGracefulRestart?: boolean;
   readonly disableMP?: boolean;

@@ -1,4 +1,4 @@
-/** What frr-k8s' validating webhook answers to an FRRConfiguration: pure (v0.0.21). */
+/** What frr-k8s' validating webhook answers to an FRRConfiguration: pure (v0.0.27). */
 import { ipv6Groups, parseAddress } from '../../../core/address.ts';
 import { compile, type Selector } from '../../../core/selector.ts';
 import { convert, type Passwords, withPasswords } from './convert.ts';
@@ -40,7 +40,8 @@ export function judge(
   return { refusal: undefined, warnings };
 }
 
-export const disableMPWarning = 'disableMP is deprecated and will be removed in a future release';
+export const disableMPWarning =
+  'disableMP is deprecated, is ignored and will be removed in a future release';
 
 /** Whether the object is for a node with these labels. */
 export const selects = (config: FrrConfiguration, labels: Labels): boolean =>

@@ -1,4 +1,4 @@
-/** The CRDs of frr-k8s, as released or with a correction. */
+/** The CRDs of frr-k8s, as released or with a fault of older releases. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseYaml } from '../../../adapters/yaml.ts';
@@ -7,30 +7,35 @@ import { eventually } from '../../controlplane/wait.ts';
 import { FRR_NAMESPACE, frrNamespace } from '../../emulators/frrk8s/objects.ts';
 
 /**
- * `released` as v0.0.21 has them: its AS numbers are of format int32 with a maximum beyond, for
- * which API servers from 1.36 on refuse every object that has one (frr-k8s #433, since 0.0.24
- * mended). `mended` says int64 there.
+ * With `int32`, the AS numbers have that format and a maximum beyond it, as in older releases. API
+ * servers from 1.36 on then refuse every object that has one (frr-k8s #433, mended in 0.0.25).
  */
-export type FrrCrdShape = 'released' | 'mended';
+export type FrrCrdShape = 'released' | 'int32';
 
 const served = '/apis/frrk8s.metallb.io/v1beta1';
 
-/** The three kinds of frr-k8s, from the folder of its source. */
+const PLURALS: readonly string[] = [
+  'frrconfigurations',
+  'bgpsessionstates',
+  'frrnodestates',
+  'frrk8sconfigurations',
+];
+
+/** The kinds of frr-k8s, from the folder of its source. */
 export function frrCrds(source: string, shape: FrrCrdShape): ApiObject[] {
   const folder = join(source, 'config', 'crd', 'bases');
   const files = readdirSync(folder).filter((file) => file.endsWith('.yaml'));
   const crds = files.map((file) => parseYaml(readFileSync(join(folder, file), 'utf8')));
-  return (shape === 'mended' ? crds.map(mended) : crds) as ApiObject[];
+  return (shape === 'int32' ? crds.map(narrowed) : crds) as ApiObject[];
 }
 
-/** A copy in which no integer has a maximum that its format cannot hold. */
-function mended(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(mended);
+/** A copy in which each integer with a maximum has the format int32. */
+function narrowed(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(narrowed);
   if (typeof value !== 'object' || value === null) return value;
-  const entries = Object.entries(value).map(([key, inner]) => [key, mended(inner)]);
+  const entries = Object.entries(value).map(([key, inner]) => [key, narrowed(inner)]);
   const copy: Record<string, unknown> = Object.fromEntries(entries);
-  const beyond = typeof copy['maximum'] === 'number' && copy['maximum'] > 2 ** 31 - 1;
-  if (beyond && copy['format'] === 'int32') copy['format'] = 'int64';
+  if (typeof copy['maximum'] === 'number' && copy['format'] === 'int64') copy['format'] = 'int32';
   return copy;
 }
 
@@ -45,7 +50,7 @@ export async function applyFrrCrds(
 ): Promise<void> {
   for (const crd of frrCrds(source, shape)) await api.apply(crd);
   await api.apply({ ...frrNamespace, metadata: { name: namespace } });
-  for (const plural of ['frrconfigurations', 'bgpsessionstates', 'frrnodestates'])
+  for (const plural of PLURALS)
     await eventually(`${plural} are served`, async () => {
       return (await api.call('GET', `${served}/${plural}`)).status === 200;
     });

@@ -17,7 +17,7 @@ export const podName = (node: string): string => `frr-k8s-${node}`;
 
 /** Paths of what a node's box must be given to run frr-k8s. */
 export const frrK8sPrograms = (ground: Ground): string[] => [
-  join(ground.source, 'frr-tools', 'reloader', 'frr-reloader.sh'),
+  join(ground.source, 'cmd', 'reloader', 'frr-reloader.sh'),
   ground.controller,
   ground.frrStatus,
 ];
@@ -37,6 +37,7 @@ export async function startFrrK8s(
     '/run/programs/frr-k8s-controller',
     ...daemon,
     '--metrics-bind-address=0',
+    '--health-probe-bind-address=0',
   ]);
   const status = program(box, 'files', [
     '/run/programs/frr-status',

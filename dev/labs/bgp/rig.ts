@@ -52,7 +52,7 @@ export interface RigOptions {
   /** An existing control plane, which `stop` leaves running; by default a new one. */
   readonly plane?: ControlPlane;
   readonly nodes?: readonly RigNode[];
-  /** Default `mended`. */
+  /** Default `released`. */
   readonly crd?: FrrCrdShape;
   /** How often sessions are looked at; default 1,000. */
   readonly pollMs?: number;
@@ -113,7 +113,7 @@ export async function startRig(ground: Ground, options: RigOptions = {}): Promis
     network: offered,
   });
   try {
-    await applyFrrCrds(plane.api, ground.source, options.crd ?? 'mended', namespace);
+    await applyFrrCrds(plane.api, ground.source, options.crd ?? 'released', namespace);
     await sessions.start();
     for (const host of new Set(specs.flatMap(({ guestOf }) => guestOf ?? [])))
       switches.set(host, await startSwitch(ground, join(plane.folder, 'boxes', `switch-${host}`)));

@@ -44,6 +44,7 @@ const ofNeighbors: readonly (readonly object[])[] = [
     timers('0', '0s'),
   ],
   [{}, { connectTime: '60s' }, { connectTime: '1m0s' }, { connectTime: '10s' }],
+  [{}, { localASN: 65_100 }, { localASN: 65_101 }],
   [{}, { ebgpMultiHop: false }, { ebgpMultiHop: true }],
   [{}, { dualStackAddressFamily: true }, { disableMP: true }],
   [{}, { enableGracefulRestart: true }, { toReceive: { allowed: { mode: 'all' } } }],
@@ -93,7 +94,7 @@ describeRealBgp('the comparison of FRRConfigurations', function (ground) {
   let webhook: Webhook;
   before(async () => {
     plane = await startControlPlane({ nats: false, crd: 'none' });
-    await applyFrrCrds(plane.api, ground().source, 'mended');
+    await applyFrrCrds(plane.api, ground().source, 'released');
     await plane.api.apply({ apiVersion: 'v1', kind: 'Node', metadata: { name: 'worker-1' } });
     webhook = await startWebhook(ground(), plane);
   });
@@ -125,7 +126,8 @@ describeRealBgp('the comparison of FRRConfigurations', function (ground) {
       for (let index = 0; index < CANDIDATES; index++) {
         const candidate = specOf(seed, deviation);
         const conflicts = conflictsOf(readFrrSpec(candidate), stored);
-        const isRefused = conflicts.some((conflict) => conflict.isRefused);
+        // A conflict with a condition is one that only older releases of frr-k8s refuse.
+        const isRefused = conflicts.some((one) => one.isRefused && one.unless === undefined);
         const { status, body } = await offer(candidate);
         const detail = JSON.stringify({ seed, index, conflicts, answer: body.message });
         assert.equal(status, isRefused ? 403 : 201, detail);

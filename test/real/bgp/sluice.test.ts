@@ -180,18 +180,18 @@ describeRealBgp('Sluice with real FRR', function (ground) {
   it('recommends an upgrade when the CRD of frr-k8s rejects every ASN', async () => {
     const name = 'cudn-bgp-zone-b';
     const version = system.get('frrconfigurations', name).metadata.resourceVersion;
-    await applyFrrCrds(system.api, ground().source, 'released');
+    await applyFrrCrds(system.api, ground().source, 'int32');
     await eventually('the schema refuses ASNs', soon, async () => {
       const path = `${frrConfigurations}?dryRun=All`;
       return (await system.api.call('POST', path, theirs)).status === 422;
     });
     await system.create(configOf({ ...neighborsOf, 'zone-b': [first] }));
-    const words = /int32 in spec\.bgp\.routers.*bring frr-k8s, or its CRDs, to 0\.0\.24 or later/;
+    const words = /int32 in spec\.bgp\.routers.*bring frr-k8s, or its CRDs, to 0\.0\.25 or later/;
     await untilCondition('FRRConfigurationApplied', 'ApplyFailed', words);
     await assertFewWrites();
     assert.equal(system.get('frrconfigurations', name).metadata.resourceVersion, version);
     await rig.sessions.has(`worker-2 ${second} Established`);
-    await applyFrrCrds(system.api, ground().source, 'mended');
+    await applyFrrCrds(system.api, ground().source, 'released');
     await system.create(configOf());
     await isApplied();
   });

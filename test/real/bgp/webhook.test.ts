@@ -57,7 +57,7 @@ describeRealBgp('the real webhook of frr-k8s', function (ground) {
 
   before(async () => {
     plane = await startControlPlane({ nats: false, crd: 'none' });
-    await applyFrrCrds(plane.api, ground().source, 'mended');
+    await applyFrrCrds(plane.api, ground().source, 'released');
     webhook = await startWebhook(ground(), plane);
   });
   after(async () => {
@@ -89,12 +89,12 @@ describeRealBgp('the real webhook of frr-k8s', function (ground) {
       assert.equal((await post(frrConfigurations, plain)).status, 201);
     });
 
-    it('is not even asked when the CRD is as released: every AS number gives 422', async () => {
-      await applyFrrCrds(plane.api, ground().source, 'released');
+    it('is not even asked with the CRD of an older release: every AS number gives 422', async () => {
+      await applyFrrCrds(plane.api, ground().source, 'int32');
       await answers(plain, 422);
       const { body } = await post(frrConfigurations, plain);
       assert.match(body.message, /with format int32 in spec\.bgp\.routers\[0\]\.asn/);
-      await applyFrrCrds(plane.api, ground().source, 'mended');
+      await applyFrrCrds(plane.api, ground().source, 'released');
       await answers(plain, 201);
     });
   });

@@ -171,7 +171,7 @@ describe('a write that violates the schema', () => {
     const { reason, message } = standing(bench, TYPE);
     assert.deepEqual([reason, phaseOf(bench)], ['ApplyFailed', 'Degraded']);
     assert.match(message, /refused as invalid: .*int32/);
-    assert.match(message, /bring frr-k8s, or its CRDs, to 0\.0\.24 or later$/);
+    assert.match(message, /bring frr-k8s, or its CRDs, to 0\.0\.25 or later$/);
     attempts(bench);
     await bench.pass(300_000);
     const many = attempts(bench);

@@ -245,7 +245,7 @@ function adviceOn(failure: string): string {
   if (!/int32/.test(failure) || !/asn/i.test(failure)) return '';
   return (
     '. The schema of FRRConfiguration on this cluster declares ASNs as int32, and API servers ' +
-    'from Kubernetes 1.36 on then refuse every ASN: bring frr-k8s, or its CRDs, to 0.0.24 or later'
+    'from Kubernetes 1.36 on then refuse every ASN: bring frr-k8s, or its CRDs, to 0.0.25 or later'
   );
 }
 

@@ -1,6 +1,6 @@
 /**
  * What frr-k8s answers to an FRRConfiguration, case by case: the double in this folder and the real
- * webhook are held to the same table (v0.0.21, on an API server of 1.36).
+ * webhook are held to the same table (v0.0.27, on an API server of 1.37).
  */
 import {
   type BfdProfile,
@@ -316,6 +316,12 @@ const twoObjects: readonly Case[] = [
     plain,
     changed({ connectTime: '10s' }),
     denied('multiple connect times specified for 10.0.1.47'),
+  ),
+  beside(
+    'another local ASN for the neighbor',
+    plain,
+    changed({ localASN: 65100 }),
+    denied('multiple localASNs specified for 10.0.1.47'),
   ),
   beside(
     'another port',
