@@ -1,6 +1,6 @@
 /** Reads the objects of the cluster for the checks, without code of the services. */
 import type { Collection, KubeObject } from '../../core/ports.ts';
-import { ASSIGNABLE, MARK, OWNER, RECORD, SELECTOR } from './objects.ts';
+import { ASSIGNABLE, MARK, OWNER, RECORD, SELECTOR, selectorTexts } from './objects.ts';
 
 type Json = Record<string, unknown>;
 
@@ -22,6 +22,7 @@ export interface SeenEgressIP {
   /** Each valid address once. */
   readonly wanted: readonly string[];
   readonly hasInvalid: boolean;
+  readonly hasInvalidSelector: boolean;
   /** These have a node, unlike the placeholders. */
   readonly items: readonly Item[];
   readonly placeholders: number;
@@ -65,6 +66,8 @@ export function readEgressIP(object: KubeObject): SeenEgressIP {
     uid,
     wanted: [...new Set(wanted)].filter(isAddress),
     hasInvalid: !wanted.every(isAddress),
+    hasInvalidSelector:
+      annotated === undefined ? isBroken(selector) : annotated === selectorTexts.broken,
     items,
     placeholders: all.length - items.length,
     mark: text(annotations?.[MARK]),
@@ -86,6 +89,11 @@ function selects(selector: unknown, labels: Readonly<Record<string, string>>): b
     return list(at(one, 'values')).includes(labels[key] ?? '');
   });
 }
+
+const isBroken = (selector: unknown): boolean =>
+  list(at(selector, 'matchExpressions')).some(
+    (one) => at(one, 'operator') === 'In' && list(at(one, 'values')).length === 0,
+  );
 
 const prefix = (address: string): string => address.slice(0, address.lastIndexOf('.'));
 
@@ -130,6 +138,10 @@ export const mayHost = (node: SeenNode, wants: SeenEgressIP, address: string): b
   wants.matches(node.labels) &&
   node.ready &&
   node.networks.includes(prefix(address));
+
+/** An invalid selector takes no address from its node (rule E7). */
+export const isFrozen = (wants: SeenEgressIP, address: string): boolean =>
+  wants.hasInvalidSelector && wants.wanted.includes(address);
 
 /** One version of an object; undefined = it did not exist. */
 export interface Was {

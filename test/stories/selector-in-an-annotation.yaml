@@ -18,10 +18,10 @@ advance: 2s
 expect:
   status: { web: { 10.0.1.101: worker-3 } }
 ---
-step: an invalid annotation matches no node, not even a default one
+step: an invalid annotation leaves the address on its node
 annotate: { egressip/web: { sluice.dev/egress-node-selector: pool in lan } }
 expect:
-  status: { web: none }
+  status: { web: { 10.0.1.101: worker-3 } }
   events: { web: 'InvalidSelector: the egressNodeSelector is invalid: sluice.dev/egress-node-selector="pool in lan"' }
 ---
 step: without the annotation the default counts

@@ -5,6 +5,7 @@ import type { NewEvent } from '../../../core/events/event.ts';
 import { same } from '../../../core/json.ts';
 import { brief, sentences } from '../../../core/sentences.ts';
 import { summarize } from '../../../core/events/transitions.ts';
+import { describeInvalidSelector } from '../placement/eligibility.ts';
 import { describeHostConflicts, describeOtherRequesters } from '../placement/ownership.ts';
 import { describeReserved } from '../placement/taken.ts';
 import { observeUnanswered } from '../state/cloud.ts';
@@ -123,6 +124,7 @@ function problemsOf(state: State, egressIP: EgressIPState): readonly Problem[] {
       'SelectorHidden',
       state.follows ? none : describeHiddenSelector(egressIP.observed),
     ),
+    ...withReason('InvalidSelector', describeInvalidSelector(state, egressIP)),
     ...withReason('UnsupportedRequest', describeOtherRequesters(state, egressIP)),
     ...withReason('EgressIPConflict', describeHostConflicts(state, egressIP)),
     ...withReason('EgressIPConflict', describeReserved(state, egressIP)),

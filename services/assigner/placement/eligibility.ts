@@ -8,7 +8,11 @@ import type { State } from '../state/state.ts';
 import { conditionTexts, type NodeCondition } from './node-condition.ts';
 
 export type Eligibility =
-  'may host' | 'does not match' | 'no network' | Exclude<NodeCondition, 'available'>;
+  | 'may host'
+  | 'invalid selector'
+  | 'does not match'
+  | 'no network'
+  | Exclude<NodeCondition, 'available'>;
 
 /** Selector ∧ infrastructure-ready ∧ ready ∧ reachable ∧ network (rule E8). */
 export function eligibilityOf(
@@ -18,6 +22,7 @@ export function eligibilityOf(
 ): Eligibility {
   const { condition } = node;
   if (condition === 'gone' || condition === 'excluded') return condition;
+  if (egressIP.group?.selector.problem !== undefined) return 'invalid selector';
   if (egressIP.group?.selector.matches(node.labels) !== true) return 'does not match';
   if (condition !== 'available' && !isUndecided(condition)) return condition;
   if (node.networkOf(address) === undefined) return 'no network';
@@ -28,8 +33,24 @@ export function eligibilityOf(
 const isUndecided = (eligibility: Eligibility): boolean =>
   eligibility === 'not probed yet' || eligibility === 'not answering';
 
+/**
+ * With an invalid selector, an address even stays on a node that is down. It would get no other,
+ * and so it works again when that node returns (rule E7).
+ */
 export function mayStay(eligibility: Eligibility): boolean {
-  return eligibility === 'may host' || isUndecided(eligibility);
+  return (
+    eligibility === 'may host' || eligibility === 'invalid selector' || isUndecided(eligibility)
+  );
+}
+
+/** A sentence if Sluice leaves addresses where they are because of an invalid selector. */
+export function describeInvalidSelector(state: State, egressIP: EgressIPState): readonly string[] {
+  const problem = egressIP.group?.selector.problem;
+  if (problem === undefined || egressIP.assignments.size === 0 || state.roles.chooses !== 'sluice')
+    return [];
+  return [
+    `the egressNodeSelector is invalid: ${problem}; its addresses stay, and do not fail over`,
+  ];
 }
 
 /**
@@ -57,6 +78,8 @@ export function explainEligibility(
   switch (eligibility) {
     case 'may host':
       return 'may host it';
+    case 'invalid selector':
+      return 'gets no address while the selector is invalid';
     case 'does not match':
       return `does not match ${egressIP.group?.selector.description ?? ''}`;
     case 'not infrastructure-ready':

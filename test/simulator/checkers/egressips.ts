@@ -5,7 +5,15 @@ import type { Checker } from '../checker.ts';
 import { subjectOf } from '../../../simulation/streams.ts';
 import { windowMs } from '../plan.ts';
 import type { Simulation } from '../simulation.ts';
-import { type Item, mayHost, pastOf, readClaim, readEgressIP, readNode } from '../truth.ts';
+import {
+  isFrozen,
+  type Item,
+  mayHost,
+  pastOf,
+  readClaim,
+  readEgressIP,
+  readNode,
+} from '../truth.ts';
 
 export const addressOnce = (): Checker => ({
   name: 'anytime-address-once',
@@ -111,7 +119,7 @@ function wasValid(state: Simulation, { object }: Change, item: Item): boolean {
       const last = specs.at(-1)?.object === spec;
       const onNode = wants.items.filter((one) => one.node === node).length;
       if (!(held || last) || onNode > 1 || seen.drained) return false;
-      return mayHost(seen, wants, egressIP);
+      return isFrozen(wants, egressIP) || mayHost(seen, wants, egressIP);
     }),
   );
 }

@@ -5,6 +5,7 @@ import type { Checker } from '../checker.ts';
 import { servicesOf } from '../services.ts';
 import type { Simulation } from '../simulation.ts';
 import {
+  isFrozen,
   mayHost,
   readClaim,
   readEgressIP,
@@ -65,6 +66,7 @@ function wrongItems(
   const together = new Set(taken).size < taken.length ? [`${wants.name} on ${taken.join()}`] : [];
   const wrong = wants.items.filter(({ egressIP, node }) => {
     const host = nodes.find((one) => one.name === node);
+    if (host !== undefined && isFrozen(wants, egressIP)) return false;
     if (host === undefined || !mayHost(host, wants, egressIP)) return true;
     return !answers(state, host.name) && !isIsolated(state, nodes);
   });

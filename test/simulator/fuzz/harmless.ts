@@ -36,7 +36,8 @@ function purge(givens: readonly Given[]): readonly Given[] {
     if (given.collection === ROUTINGS) return isUseless(given) ? [] : [given];
     if (given.collection !== EGRESSIPS) return [given];
     const spec = object['spec'] as { egressIPs: readonly string[]; egressNodeSelector?: object };
-    if (!isSelector(spec.egressNodeSelector)) return [];
+    // With an invalid selector, it keeps the addresses that it has.
+    if (!isSelector(spec.egressNodeSelector)) return object['status'] === undefined ? [] : [given];
     const texts = spec.egressIPs;
     const good = texts.filter((_, at) => {
       const [before, now] = [at, at + 1].map((end) => {

@@ -17,6 +17,7 @@ import type { Collection, KubeObject } from '../../../core/ports.ts';
 import { assignedNodesOf, isLive, metaOf, networkOf, specOf, statusOf } from '../routing/truth.ts';
 import type { Simulation } from '../simulation.ts';
 import { collections } from './changes.ts';
+import { isSelector } from './invalid.ts';
 import type { Given } from './play.ts';
 import { addressOf } from './reading.ts';
 
@@ -64,7 +65,10 @@ function memoryOf(
   object: KubeObject,
 ): JsonObject | undefined {
   if (collection === EGRESSIPS) {
-    const kept = ownedItems(state, object).filter(({ egressIP }) => claimants(state, egressIP) > 1);
+    const owned = ownedItems(state, object).filter(
+      ({ egressIP }) => claimants(state, egressIP) > 1,
+    );
+    const kept = isSelector(specOf(object).egressNodeSelector) ? owned : frozenItems(object, owned);
     return kept.length === 0 ? undefined : { status: { items: kept } };
   }
   const { finalizers = [], deletionTimestamp } = metaOf(object);
@@ -91,6 +95,13 @@ function ownedItems({ server }: Simulation, { metadata }: KubeObject): { egressI
     for (const address of owned.keys()) if (!lists(object, address)) owned.delete(address);
   }
   return [...owned.values()];
+}
+
+/** An invalid selector keeps the nodes (rule E7). An owned address without a node must get none. */
+function frozenItems(egressIP: KubeObject, owned: readonly { egressIP: string }[]): object[] {
+  const placed: readonly { egressIP: string }[] = statusOf(egressIP).items ?? [];
+  const others = owned.filter((one) => !placed.some((item) => item.egressIP === one.egressIP));
+  return [...placed, ...others.map((one) => ({ ...one, node: 'deleted' }))];
 }
 
 const lists = (egressIP: KubeObject, address: string): boolean =>

@@ -4,7 +4,7 @@ import type { KubeObject } from '../../../core/ports.ts';
 import { assignedNodesOf, isLive, metaOf, networkOf, specOf, statusOf } from '../routing/truth.ts';
 import type { Simulation } from '../simulation.ts';
 import { decisionOn, type Condition } from './end.ts';
-import { type Fault, faultsOf, isSelector, routingSpecProblem, wrongFields } from './invalid.ts';
+import { type Fault, faultsOf, routingSpecProblem, wrongFields } from './invalid.ts';
 import { addressOf, overlap, rangeOf } from './reading.ts';
 
 /** A sentence per object with a wrong or missing report. */
@@ -139,6 +139,8 @@ export function egressIPWords(state: Simulation, object: KubeObject): readonly s
     .filter((event) => event['regarding'] && JSON.stringify(event['regarding']).includes(uid))
     .map((event) => `${String(event['reason'])} ${String(event['note'])}`);
   const missing = faults.filter(([text, fault]) => {
+    if (fault === 'InvalidSelector' && decided.placed.includes(text))
+      return !texts.some((line) => /^InvalidSelector|events within a minute/.test(line));
     const reported = decided.refused.find((one) => one.address === text && fits(one.reason, fault));
     // An address of another EgressIP is reported first: the selector is not evaluated then.
     if (reported?.reason === 'AddressInUse') return false;
@@ -170,11 +172,11 @@ function blamedWords(
   refused: readonly { readonly address: string; readonly reason: string }[],
 ): readonly string[] {
   const { items = [] } = statusOf(object);
-  const { egressIPs = [], egressNodeSelector } = specOf(object);
+  const { egressIPs = [] } = specOf(object);
   const wanted = new Set((egressIPs as readonly string[]).map(addressOf));
   const bad = new Set(
     faults
-      .filter(([, fault]) => fault !== 'DuplicateAddress')
+      .filter(([, fault]) => fault !== 'DuplicateAddress' && fault !== 'InvalidSelector')
       .map(([text]) => addressOf(text) || text),
   );
   const homes = (items as readonly { egressIP: string }[]).map(({ egressIP }) => egressIP);
@@ -185,7 +187,7 @@ function blamedWords(
   );
   return [
     ...homes
-      .filter((one) => bad.has(one) || !wanted.has(one) || !isSelector(egressNodeSelector))
+      .filter((one) => bad.has(one) || !wanted.has(one))
       .map((one) => `${object.metadata.name} has a node for ${one}`),
     ...blamed.map(({ address, reason }) => `${object.metadata.name}: ${address} is not ${reason}`),
   ];
