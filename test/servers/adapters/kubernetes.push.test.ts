@@ -82,6 +82,16 @@ describe('the Kubernetes adapter, on a real kube-apiserver', () => {
     assert.equal((await create('none', { ...spec, egressIPs: [] })).status, 201);
   });
 
+  it('keeps an edited selector, and gets the default again when that is removed', async () => {
+    const custom = { matchLabels: { pool: 'dmz' } };
+    const type = 'application/json-patch+json';
+    for (const value of [custom, {}, null]) {
+      const edit = [{ op: 'replace', path: '/spec/egressNodeSelector', value }];
+      const { body } = await plane.api.call('PATCH', `${egressIPs}/all`, edit, type);
+      assert.deepEqual(body.spec.egressNodeSelector, value ?? defaultSelector);
+    }
+  });
+
   it('can remove the items of a status, but not write incomplete ones', async () => {
     const status = (items: unknown): Promise<KubeAnswer> =>
       patch('web', merge, { status: { items } });
