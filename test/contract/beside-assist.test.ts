@@ -12,6 +12,7 @@ import {
 } from '../../core/annotations.ts';
 import { egressIPs, nodeObject, nodes } from '../../dev/cluster/objects.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
+import { tested } from '../../dev/ovnkube/choice.ts';
 import { runHook, uninstall } from '../chart/runbook.ts';
 import { screenAt } from '../cli/stage.ts';
 import { assignable, PUBLISHER, Site } from '../servers/cluster/beside-site.ts';
@@ -113,27 +114,41 @@ describe('Sluice that assists the built-in controller', function () {
     await untilUnlabelled();
   });
 
-  it('keeps the label of a drained node beside a joining one, and drain says why', async () => {
-    const cluster = openCluster(await kubeconfig(site.plane.kubeconfig));
-    const screen = screenAt(0);
-    const ask = { nodes: ['n5'], undo: false, wait: true, timeoutMs: 1_500 };
-    try {
-      await assertNoMove(site, async () => {
-        await site.post(nodes, { apiVersion: 'v1', kind: 'Node', metadata: { name: 'joining' } });
-        await eventually('drain names the joining node', async () => {
-          await assert.rejects(drainCommand(cluster, ask, screen), /n5 is not drained/);
-          return /n5 needs the label .* while node joining has no valid/.test(screen.text());
-        });
-        await drainCommand(cluster, { ...ask, undo: true }, screen);
-        await site.api.delete(`${nodes}/joining`);
-      });
-    } finally {
-      await cluster.close();
-    }
-    await untilUnlabelled();
-  });
+  if (tested.obeysSelectors)
+    it('from 1.5 on, drains a node beside a joining one', async () => {
+      assert.notDeepEqual(site.addressesOn('n5'), []);
+      await site.post(nodes, { apiVersion: 'v1', kind: 'Node', metadata: { name: 'joining' } });
+      await site.untilAtRest();
+      await drain('n5', 'true');
+      await site.untilPlaced('n5');
+      await drain('n5', null);
+      await site.api.delete(`${nodes}/joining`);
+      await untilUnlabelled();
+    });
 
-  it('finds nodes after a join for the addresses of one that died during it', async () => {
+  // Nothing in the cluster tells 1.4 from the releases that a joining node blocks.
+  if (!tested.obeysSelectors)
+    it('up to 1.4, keeps the label beside a joining node, and drain says why', async () => {
+      const cluster = openCluster(await kubeconfig(site.plane.kubeconfig));
+      const screen = screenAt(0);
+      const ask = { nodes: ['n5'], undo: false, wait: true, timeoutMs: 1_500 };
+      try {
+        await assertNoMove(site, async () => {
+          await site.post(nodes, { apiVersion: 'v1', kind: 'Node', metadata: { name: 'joining' } });
+          await eventually('drain names the joining node', async () => {
+            await assert.rejects(drainCommand(cluster, ask, screen), /n5 is not drained/);
+            return /n5 needs the label .* while node joining has no valid/.test(screen.text());
+          });
+          await drainCommand(cluster, { ...ask, undo: true }, screen);
+          await site.api.delete(`${nodes}/joining`);
+        });
+      } finally {
+        await cluster.close();
+      }
+      await untilUnlabelled();
+    });
+
+  it('finds nodes for the addresses of one that dies during a join', async () => {
     const [{ length }, displaced] = [site.moves, site.addressesOn('n6')];
     assert.notDeepEqual(displaced, []);
     const node = nodeObject('late', 250);
@@ -142,13 +157,16 @@ describe('Sluice that assists the built-in controller', function () {
     await site.untilAtRest();
     site.port('n6').silence();
     await site.setReady('n6', false);
-    await site.until('they have no node', () => !displaced.some((one) => site.placements.has(one)));
+    const haveNoNode = (): boolean => !displaced.some((one) => site.placements.has(one));
+    if (tested.stopsAtIncompleteNode) await site.until('they have no node', haveNoNode);
+    else await site.untilPlaced('n6');
     await site.untilAtRest();
     await site.api.patch(`${nodes}/late`, { metadata: { annotations: { [HOST_CIDRS]: cidrs } } });
     await site.untilPlaced('n6');
     await site.untilAtRest();
     const moved = site.moves.slice(length).map(({ address }) => address);
-    assert.deepEqual(moved.sort(), [...displaced, ...displaced].sort());
+    const expected = tested.stopsAtIncompleteNode ? [...displaced, ...displaced] : [...displaced];
+    assert.deepEqual(moved.sort(), expected.sort());
     site.port('n6').revive();
     await site.setReady('n6', true);
     await untilUnlabelled();
@@ -175,9 +193,9 @@ describe('Sluice that assists the built-in controller', function () {
     });
     await untilUnlabelled();
     await assertPlatformWhole(site);
-    assert.notDeepEqual(site.addressesOn('n5'), []);
-    await site.setReady('n5', false);
-    await site.untilPlaced('n5');
+    const [host = ''] = site.placements.values();
+    await site.setReady(host, false);
+    await site.untilPlaced(host);
   });
 
   it('has changed nothing of an EgressIP but the annotation for a retry', () => {
@@ -195,7 +213,7 @@ describe('Sluice that assists the built-in controller', function () {
     const written = site.writes
       .filter(({ user, path }) => user === PUBLISHER && path.startsWith(egressIPs))
       .map(({ verb, path }) => `${verb} ${path.split('?')[0]}`);
-    assert.notDeepEqual(retried, []);
+    if (tested.stopsAtIncompleteNode) assert.notDeepEqual(retried, []);
     assert.deepEqual(written.sort(), retried.sort());
   });
 

@@ -1,7 +1,8 @@
 /** The life of an installation with `pools`, beside the built-in controller and its operator. */
 import assert from 'node:assert/strict';
 import { EGRESS_NODE_SELECTOR } from '../../core/annotations.ts';
-import { egressIPs, markKey } from '../../dev/cluster/objects.ts';
+import { egressIPObject, egressIPs, markKey } from '../../dev/cluster/objects.ts';
+import { tested } from '../../dev/ovnkube/choice.ts';
 import { assertHandsBack, untilBuiltInWrites } from '../servers/cluster/beside-pools-steps.ts';
 import { assignable, PUBLISHER, Site } from '../servers/cluster/beside-site.ts';
 import {
@@ -104,6 +105,17 @@ describe('Sluice with node pools beside the built-in controller', function () {
     assert.equal(new Set(marks).size, 7);
   });
 
+  if (tested.obeysSelectors)
+    it('from 1.5 on, also takes a pool from the field', async () => {
+      await site.addNode('f1', 11, { pool: 'field' });
+      await site.post(egressIPs, egressIPObject('field', ['10.0.4.1'], { pool: 'field' }));
+      await site.untilAssigned('field', '10.0.4.1 on f1');
+      await site.until('it is marked', () => markKey in annotationsOf('field'));
+      await site.addNode('f2', 12, { pool: 'field' });
+      await assertFailover(site, 'f1');
+      site.port('f1').revive();
+    });
+
   it('hands back in the order of the manual, and is uninstalled without a move', async () => {
     await assertHandsBack(site);
   });
@@ -113,4 +125,10 @@ describe('Sluice with node pools beside the built-in controller', function () {
     await site.setReady('d4', false);
     await site.untilPlaced('d4');
   });
+
+  if (tested.obeysSelectors)
+    it('from 1.5 on, leaves a platform that keeps to the pool of the field', async () => {
+      await site.setReady('f2', false);
+      await site.untilAssigned('field', '10.0.4.1 on f1');
+    });
 });

@@ -11,7 +11,7 @@ import { applyPlatformCrds } from '../../dev/controlplane/crd.ts';
 import { tokenOf } from '../../dev/controlplane/rights.ts';
 import { kubeconfigText } from '../../dev/controlplane/server.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
-import { whichManager } from '../../dev/ovnkube/choice.ts';
+import { tested, whichManager } from '../../dev/ovnkube/choice.ts';
 import { finish, type Ran, start } from '../cli/process.ts';
 import { steps } from '../hooks.ts';
 import { assignable, Site } from '../servers/cluster/beside-site.ts';
@@ -174,14 +174,16 @@ describe(`sluice --direct beside ${whichManager}`, function () {
     await site.api.call('DELETE', `${ADVERTISEMENTS}/out`);
   });
 
-  it('names the node for which the cluster manager assigns nothing', async () => {
+  it('names an incomplete node only where the cluster manager then assigns nothing', async () => {
     await site.post(nodes, nodeObject('orphan', 9, { annotations: { [HOST_CIDRS]: 'garbage' } }));
     await site.untilAtRest();
     await site.request('new', ['10.0.1.2']);
     await site.untilAtRest();
     const { code, out } = await run(reader, 'why new --direct');
-    assert.match(out, /assigns no address while node orphan has no valid/);
-    assert.equal(code, 1);
+    if (tested.stopsAtIncompleteNode) {
+      assert.match(out, /assigns no address while node orphan has no valid/);
+      assert.equal(code, 1);
+    } else assert.match(out, new RegExp(`of new is on ${site.placements.get('10.0.1.2')}\\.`));
   });
 
   it('reads the settings of hosts ahead only for a plan, and only if a node needs it', async () => {

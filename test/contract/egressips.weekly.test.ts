@@ -1,7 +1,13 @@
 /** How the cluster manager assigns egress IPs. The rules are in docs/dev/built-in-controller.md. */
 import assert from 'node:assert/strict';
 import { EGRESS_ASSIGNABLE, HOST_CIDRS } from '../../core/annotations.ts';
-import { egressIPs, markKey, nodeObject, nodes } from '../../dev/cluster/objects.ts';
+import {
+  egressIPObject,
+  egressIPs,
+  markKey,
+  nodeObject,
+  nodes,
+} from '../../dev/cluster/objects.ts';
 import { tested, whichManager } from '../../dev/ovnkube/choice.ts';
 import { BUILT_IN_LEASE } from '../../dev/emulators/built-in/requests.ts';
 import { EgressSite, labelled } from './egress-site.ts';
@@ -168,67 +174,64 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
     if (!tested.reassignsAtStart) await site.assertNoReaction(() => site.manager.restart());
   });
 
-  it('12: from 1.4 on, a node without host-cidrs loses only its own addresses', async function () {
-    if (tested.stopsAtIncompleteNode) this.skip();
-    const annotate = (node: string, cidrs: string | null | undefined): Promise<unknown> =>
-      site.api.patch(`${nodes}/${node}`, { metadata: { annotations: { [HOST_CIDRS]: cidrs } } });
-    await site.post(nodes, { apiVersion: 'v1', kind: 'Node', metadata: { name: 'joining' } });
-    await site.startWith('a');
-    await site.place('e', '10.0.1.1');
-    const cidrs = site.nodes.objects.get('a')?.metadata.annotations?.[HOST_CIDRS];
-    await annotate('a', null);
-    await site.untilAssigned('e', '');
-    await annotate('a', cidrs);
-    await site.untilAssigned('e', '10.0.1.1 on a');
-  });
-
-  describe('12: up to 1.3, while a node lacks host-cidrs', () => {
-    before(function () {
-      if (!tested.stopsAtIncompleteNode) this.skip();
+  if (!tested.stopsAtIncompleteNode)
+    it('12: from 1.4 on, a node without host-cidrs loses only its own addresses', async () => {
+      const annotate = (node: string, cidrs: string | null | undefined): Promise<unknown> =>
+        site.api.patch(`${nodes}/${node}`, { metadata: { annotations: { [HOST_CIDRS]: cidrs } } });
+      await site.post(nodes, { apiVersion: 'v1', kind: 'Node', metadata: { name: 'joining' } });
+      await site.startWith('a');
+      await site.place('e', '10.0.1.1');
+      const cidrs = site.nodes.objects.get('a')?.metadata.annotations?.[HOST_CIDRS];
+      await annotate('a', null);
+      await site.untilAssigned('e', '');
+      await annotate('a', cidrs);
+      await site.untilAssigned('e', '10.0.1.1 on a');
     });
 
-    const repair = (): Promise<unknown> =>
-      site.api.patch(`${nodes}/joining`, {
-        metadata: { annotations: { [HOST_CIDRS]: '["10.0.0.250/16"]' } },
+  if (tested.stopsAtIncompleteNode)
+    describe('12: up to 1.3, while a node lacks host-cidrs', () => {
+      const repair = (): Promise<unknown> =>
+        site.api.patch(`${nodes}/joining`, {
+          metadata: { annotations: { [HOST_CIDRS]: '["10.0.0.250/16"]' } },
+        });
+
+      /** The address leaves its node, and gets no other. Returns the node that it has left. */
+      async function strand(labels: Readonly<Record<string, string>>): Promise<string> {
+        await site.startWith('a', 'b');
+        const host = await site.place('e', '10.0.1.1');
+        const node = nodeObject('joining', 250, { labels });
+        const { [HOST_CIDRS]: _, ...annotations } = node.metadata.annotations ?? {};
+        await site.post(nodes, { ...node, metadata: { ...node.metadata, annotations } });
+        await site.pause();
+        assert.equal(site.nodeOf('e', '10.0.1.1'), host);
+        await site.setLabel(host, false);
+        await site.untilAssigned('e', '');
+        await site.pause();
+        return host;
+      }
+
+      it('assigns nothing, and after the repair of that node waits for another label', async () => {
+        const host = await strand({});
+        await site.assertNoReaction(() => site.request('new', ['10.0.1.2']));
+        await site.assertNoReaction(() => site.setLabel(host, true));
+        await site.assertNoReaction(repair);
+        await site.setLabel('joining', true);
+        for (const name of ['e', 'new']) await site.untilAssigned(name, / on /);
       });
 
-    /** The address leaves its node, and gets no other. Returns the node that it has left. */
-    async function strand(labels: Readonly<Record<string, string>>): Promise<string> {
-      await site.startWith('a', 'b');
-      const host = await site.place('e', '10.0.1.1');
-      const node = nodeObject('joining', 250, { labels });
-      const { [HOST_CIDRS]: _, ...annotations } = node.metadata.annotations ?? {};
-      await site.post(nodes, { ...node, metadata: { ...node.metadata, annotations } });
-      await site.pause();
-      assert.equal(site.nodeOf('e', '10.0.1.1'), host);
-      await site.setLabel(host, false);
-      await site.untilAssigned('e', '');
-      await site.pause();
-      return host;
-    }
+      it('retries nothing after the deletion of that node', async () => {
+        await strand({});
+        await site.assertNoReaction(() => site.api.delete(`${nodes}/joining`));
+        await edit('e', { metadata: { labels: { edited: 'yes' } } });
+        await site.untilAssigned('e', / on /);
+      });
 
-    it('assigns nothing, and after the repair of that node waits for another label', async () => {
-      const host = await strand({});
-      await site.assertNoReaction(() => site.request('new', ['10.0.1.2']));
-      await site.assertNoReaction(() => site.setLabel(host, true));
-      await site.assertNoReaction(repair);
-      await site.setLabel('joining', true);
-      for (const name of ['e', 'new']) await site.untilAssigned(name, / on /);
+      it('retries after the repair of that node if it has the label', async () => {
+        await strand(labelled);
+        await repair();
+        await site.untilAssigned('e', / on /);
+      });
     });
-
-    it('retries nothing after the deletion of that node', async () => {
-      await strand({});
-      await site.assertNoReaction(() => site.api.delete(`${nodes}/joining`));
-      await edit('e', { metadata: { labels: { edited: 'yes' } } });
-      await site.untilAssigned('e', / on /);
-    });
-
-    it('retries after the repair of that node if it has the label', async () => {
-      await strand(labelled);
-      await repair();
-      await site.untilAssigned('e', / on /);
-    });
-  });
 
   describe('13: an EgressIP with an invalid address', () => {
     it('gets no node, and a mark only at a start', async () => {
@@ -252,7 +255,7 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
 
   it('14: stores a selector, and the default of an omitted one, only from 1.5 on', async () => {
     await site.request('omitted', ['10.0.1.1']);
-    await site.egressIP('given', ['10.0.1.2'], { pool: 'p' });
+    await site.post(egressIPs, egressIPObject('given', ['10.0.1.2'], { pool: 'p' }));
     const stored = ['omitted', 'given'].map(async (name) => {
       return (await site.api.get(`${egressIPs}/${name}`)).spec.egressNodeSelector;
     });
@@ -264,60 +267,59 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
     );
   });
 
-  describe('14: from 1.5 on, a selector', () => {
-    before(function () {
-      if (!tested.obeysSelectors) this.skip();
-    });
+  if (tested.obeysSelectors)
+    describe('14: from 1.5 on, a selector', () => {
+      /** The EgressIP e is on p1, which is the only node of its pool and lacks the egress label. */
+      async function startPool(): Promise<void> {
+        await site.node('p1', { labels: { pool: 'p' } });
+        await site.startWith('a');
+        await site.egressIP('e', ['10.0.1.1'], { pool: 'p' });
+        await site.untilAssigned('e', '10.0.1.1 on p1');
+        await site.pause();
+      }
 
-    /** The EgressIP e is on p1, which is the only node of its pool and lacks the egress label. */
-    async function startPool(): Promise<void> {
-      await site.node('p1', { labels: { pool: 'p' } });
-      await site.startWith('a');
-      await site.egressIP('e', ['10.0.1.1'], { pool: 'p' });
-      await site.untilAssigned('e', '10.0.1.1 on p1');
-      await site.pause();
-    }
+      it('replaces the label, and gets no warning while its nodes await a probe', async () => {
+        await startPool();
+        const reasons = [...site.events.objects.values()].map(({ reason }) => reason);
+        assert.ok(!reasons.includes('NoMatchingNodeFound'), site.snapshot());
+        assert.equal(await site.place('plain', '10.0.1.2'), 'a');
+      });
 
-    it('replaces the label, and gets no warning while its nodes await a probe', async () => {
-      await startPool();
-      const reasons = [...site.events.objects.values()].map(({ reason }) => reason);
-      assert.ok(!reasons.includes('NoMatchingNodeFound'), site.snapshot());
-      assert.equal(await site.place('plain', '10.0.1.2'), 'a');
-    });
+      it('loses a node that another one still selects', async () => {
+        await startPool();
+        await site.place('plain', '10.0.1.2');
+        await site.label('p1', { ...labelled, pool: null });
+        await site.untilAssigned('e', '');
+        await site.label('a', { pool: 'p' });
+        await site.untilAssigned('e', '10.0.1.1 on a');
+      });
 
-    it('loses a node that another one still selects', async () => {
-      await startPool();
-      await site.place('plain', '10.0.1.2');
-      await site.label('p1', { ...labelled, pool: null });
-      await site.untilAssigned('e', '');
-      await site.label('a', { pool: 'p' });
-      await site.untilAssigned('e', '10.0.1.1 on a');
-    });
+      it('leaves its address without a node until the new pool is probed', async () => {
+        await startPool();
+        await site.node('q1', { labels: { pool: 'q' } });
+        await site.pause();
+        const { length } = site.egressIPs.history;
+        await edit('e', { spec: { egressNodeSelector: { matchLabels: { pool: 'q' } } } });
+        await site.untilAssigned('e', '10.0.1.1 on q1');
+        const later = site.egressIPs.history.slice(length);
+        assert.ok(later.some(({ object }) => object.status?.items?.length === 0));
+      });
 
-    it('leaves its address without a node until the new pool is probed', async () => {
-      await startPool();
-      await site.node('q1', { labels: { pool: 'q' } });
-      await site.pause();
-      const { length } = site.egressIPs.history;
-      await edit('e', { spec: { egressNodeSelector: { matchLabels: { pool: 'q' } } } });
-      await site.untilAssigned('e', '10.0.1.1 on q1');
-      const later = site.egressIPs.history.slice(length);
-      assert.ok(later.some(({ object }) => object.status?.items?.length === 0));
+      it('that is invalid keeps its address on an unusable node', async () => {
+        await startPool();
+        const select = (operator: string): Promise<unknown> => {
+          const matchExpressions = [{ key: 'pool', operator, values: ['p'] }];
+          return edit('e', {
+            spec: { egressNodeSelector: { matchLabels: null, matchExpressions } },
+          });
+        };
+        await site.assertNoReaction(() => select('in'));
+        await site.assertNoReaction(() => site.node('p2', { labels: { pool: 'p' } }));
+        await site.assertNoReaction(() => site.setReady('p1', false));
+        await select('In');
+        await site.untilAssigned('e', '10.0.1.1 on p2');
+      });
     });
-
-    it('that is invalid keeps its address on an unusable node, until it is corrected', async () => {
-      await startPool();
-      const select = (operator: string): Promise<unknown> => {
-        const matchExpressions = [{ key: 'pool', operator, values: ['p'] }];
-        return edit('e', { spec: { egressNodeSelector: { matchLabels: null, matchExpressions } } });
-      };
-      await site.assertNoReaction(() => select('in'));
-      await site.assertNoReaction(() => site.node('p2', { labels: { pool: 'p' } }));
-      await site.assertNoReaction(() => site.setReady('p1', false));
-      await select('In');
-      await site.untilAssigned('e', '10.0.1.1 on p2');
-    });
-  });
 
   describe('20: an address that a node lists in host-cidrs', () => {
     async function list(node: string, ...more: readonly string[]): Promise<void> {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { egressIPObject, egressIPs, nodes } from '../../dev/cluster/objects.ts';
 import { tested, whichManager } from '../../dev/ovnkube/choice.ts';
-import { EgressSite } from './egress-site.ts';
+import { EgressSite, labelled } from './egress-site.ts';
 import { lostIn, selectorCases, type Stage } from './selector-cases.ts';
 
 function stageOf(site: EgressSite): Stage {
@@ -48,8 +48,7 @@ function stageOf(site: EgressSite): Stage {
 describe(`an egressNodeSelector, with ${whichManager}`, function () {
   this.timeout(120_000);
   let site: EgressSite;
-  before(async function () {
-    if (!tested.obeysSelectors) this.skip();
+  before(async () => {
     site = await EgressSite.open({ probing: 'off' });
   });
   beforeEach(async () => {
@@ -58,5 +57,14 @@ describe(`an egressNodeSelector, with ${whichManager}`, function () {
   });
   after(() => site?.stop());
 
-  for (const [title, play] of Object.entries(selectorCases)) it(title, () => play(stageOf(site)));
+  if (tested.obeysSelectors)
+    for (const [title, play] of Object.entries(selectorCases)) it(title, () => play(stageOf(site)));
+  else
+    it('is ignored up to 1.4', async () => {
+      const stage = stageOf(site);
+      await stage.addNode('pooled', { labels: { pool: 'red' } });
+      await stage.addNode('labelled', { labels: labelled });
+      await site.post(egressIPs, egressIPObject('web', ['10.0.1.1'], { pool: 'red' }));
+      await stage.expect({ web: 'labelled' });
+    });
 });

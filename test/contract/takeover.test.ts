@@ -215,7 +215,7 @@ describe('a takeover from the built-in controller, and the way back', function (
   });
 
   it('hands back without a move or a duplicate mark, as the manual says', async () => {
-    await system.label('dmz-1', labels);
+    if (!tested.obeysSelectors) await system.label('dmz-1', labels);
     await runSluice({ SLUICE_MODE: 'shadow' });
     await builtIn.restart();
     await system.egressIP('later', ['10.0.6.32']);
@@ -230,9 +230,10 @@ describe('a takeover from the built-in controller, and the way back', function (
     assert.equal(new Set(marks).size, 3);
   });
 
-  it('leaves a controller that fails over, and ignores the pools', async () => {
+  it('leaves a controller that fails over, from 1.5 on within the pools', async () => {
+    await system.pool('dmz', 'dmz-2');
     await system.setReady('dmz-1', false);
-    await system.untilAssigned('pooled', /on lan-/);
+    await system.untilAssigned('pooled', tested.obeysSelectors ? /on dmz-2/ : /on lan-/);
     system.assertAddressesUnique();
   });
 });

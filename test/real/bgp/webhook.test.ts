@@ -89,7 +89,7 @@ describeRealBgp('the real webhook of frr-k8s', function (ground) {
       assert.equal((await post(frrConfigurations, plain)).status, 201);
     });
 
-    it('is not even asked with the CRD of an older release: every AS number gives 422', async () => {
+    it('is not even asked with an older CRD: every AS number gives 422', async () => {
       await applyFrrCrds(plane.api, ground().source, 'int32');
       await answers(plain, 422);
       const { body } = await post(frrConfigurations, plain);

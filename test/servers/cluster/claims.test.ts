@@ -37,7 +37,7 @@ interface Installation {
   switchOff(): Promise<void>;
 }
 
-/** The CRD is that of the platform, which has no `egressNodeSelector`. */
+/** The CRD is that of the platform. */
 async function openAssist(): Promise<Installation> {
   const values = { ...patientProbes, 'claims.enabled': true };
   const site = await Site.open({
