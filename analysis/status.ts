@@ -20,7 +20,7 @@ import { describeState, explainState, stateOf } from './why/address-state.ts';
 
 export { type Chooser, chooserIn, type LabelReport, labelReports } from './why/assist.ts';
 export type { BuiltInProblem } from './built-in/built-in-problem.ts';
-export { builtInProblems, failoverIn } from './built-in/built-in.ts';
+export { builtInProblems, failoverIn, isWithoutSluice } from './built-in/built-in.ts';
 
 /** `other keeps changing the status`, or '' when that was long ago. */
 function conflictOf(snapshot: Snapshot, name: string, nowMs: number): string {

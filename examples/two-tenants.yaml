@@ -1,6 +1,7 @@
 # Two tenants, each with its own egress IPs on its own nodes.
 #
-# Needs a takeover, because only Sluice's CRD has `egressNodeSelector`. In pools, put the selector
+# Needs a takeover, in which Sluice chooses the nodes that are named below. From OVN-Kubernetes 1.5 on,
+# use assist, and add one line to each selector (docs/guide/assist.md). In pools, put the selector
 # into an annotation (docs/guide/pools.md).
 #
 #   kubectl label node worker-1 worker-2 egress-pool=shop

@@ -173,3 +173,7 @@ function missingMarks(all: readonly EgressIP[], untilMs: number): readonly Built
   ];
   return found.filter(({ egressIPs }) => egressIPs.length > 0);
 }
+
+/** The objects of the cluster show that the built-in controller works alone. */
+export const isWithoutSluice = (snapshot: Snapshot): boolean =>
+  !snapshot.knows('components') && snapshot.knows('way') && failoverIn(snapshot) === 'built-in';

@@ -1,5 +1,5 @@
 /** Before an installation: the `helm install` that fits the cluster. */
-import { type Finding, ok, type Platform } from '../../analysis/check.ts';
+import { type Finding, obeysSelectors, ok, type Platform } from '../../analysis/check.ts';
 import { listOf, property, textOf } from '../../core/json.ts';
 import { FRR_NAMESPACE } from '../../core/kinds.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
@@ -80,6 +80,7 @@ function poolsOn({ isCloud, isHosted }: Platform, answers: Answers): readonly st
 }
 
 function alternativesOf(platform: Platform, answers: Answers): string {
+  if (obeysSelectors(answers)) return ', also for node pools';
   const ways = [...poolsOn(platform, answers), ...(platform.canTakeOver ? ['a takeover'] : [])];
   return ways.length === 0 ? '' : `; for node pools, choose ${ways.join(' or ')}`;
 }

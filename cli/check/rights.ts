@@ -1,6 +1,7 @@
 /** Asks the API server whether the watcher and the publisher may do their work. */
 import { type Finding, ok, problem, type Setup, unread } from '../../analysis/check.ts';
 import { accessReviewOf } from '../../core/access-review.ts';
+import { EGRESSIP_CRD_NAME } from '../../core/egressip-crd.ts';
 import { property } from '../../core/json.ts';
 import { FRR_NAMESPACE, type Kind, kind as kindOf, kinds, withFrrIn } from '../../core/kinds.ts';
 import type { Cluster, KubeRequest } from '../../core/ports.ts';
@@ -58,6 +59,11 @@ const claimWatches: readonly Right[] = [
   ['watcher', 'watch', kinds.EgressIPClaim],
 ];
 
+const crdKind: Kind = kindOf('apiextensions.k8s.io/v1', 'customresourcedefinitions', '');
+
+/** Without it, assist does not learn that OVN-Kubernetes obeys selectors. */
+const crdWatch: Right = ['watcher', 'watch', crdKind];
+
 const eventRight: Right = ['publisher', 'create', kinds.Event];
 
 /** An installation may do without it (ADR 63). */
@@ -81,6 +87,7 @@ export async function rightsFinding(
   );
   const rights = [
     ...egressWatches,
+    ...(setup.way.name === 'assist' ? [crdWatch] : []),
     ...(hasBgp ? bgpWatches : []),
     ...writes.flatMap((what) => writeRights[what]),
     ...(hasClaims ? claimWatches : []),
@@ -121,6 +128,7 @@ function reviewOf(
     namespace,
   } = withFrrIn(frrNamespace || FRR_NAMESPACE, kind);
   const group = apiVersion.split('/').at(-2) ?? '';
-  const attributes = { verb, group, resource, subresource, namespace };
+  const name = kind === crdKind ? EGRESSIP_CRD_NAME : undefined;
+  const attributes = { verb, group, resource, subresource, namespace, ...(name && { name }) };
   return accessReviewOf(userOf(release, component), release.namespace, attributes);
 }

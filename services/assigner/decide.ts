@@ -1,11 +1,9 @@
 /** Decides which node hosts which egress IP: check, place, rebalance, emit. */
 import type { NewEvent } from '../../core/events/event.ts';
 import { type Output, unfinished } from '../../core/service.ts';
-import { adoptReading } from './apply.ts';
 import { follow, predictBlocked } from './assist/follow.ts';
 import { steerLabels } from './assist/labels.ts';
 import { obstacleTo } from './assist/obstacles.ts';
-import { setEvidence, shownReading, weighEvidence } from './assist/selectors.ts';
 import { decideClaims } from './claims/decide.ts';
 import { emitDecision, emitRelease, losesAddresses, onlyChangesNodes } from './emit/decision.ts';
 import { emitNodeDecisions } from './emit/node-decision.ts';
@@ -48,7 +46,6 @@ export function decide(state: State): Output<never> {
     return unfinished();
   }
   const { step } = cycle;
-  if (step === undefined && adoptReading(state, shownReading(state))) return unfinished();
   const steeredCount = state.steered.size;
   const nodeCount = state.nodes.size;
   const labelsMs = step === undefined ? steerLabels(state) : Infinity;
@@ -115,12 +112,8 @@ function forNext(
  */
 function check(state: State, egressIP: EgressIPState): void {
   const { cycle, cloud } = state;
-  if (state.follows && egressIP.observed !== undefined) {
-    follow(state, egressIP);
-    return weighEvidence(state, egressIP);
-  }
-  if (!state.predicts) setEvidence(state, egressIP, undefined);
-  else if (egressIP.observed !== undefined && obstacleTo(state, egressIP) !== '')
+  if (state.follows && egressIP.observed !== undefined) return follow(state, egressIP);
+  if (state.predicts && egressIP.observed !== undefined && obstacleTo(state, egressIP) !== '')
     return predictBlocked(state, egressIP);
   const hadAllNodes = egressIP.decided !== undefined && !hasUnassigned(egressIP);
   release(state, egressIP);

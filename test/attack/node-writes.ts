@@ -1,5 +1,5 @@
 /** Patches of Nodes with the token of a publisher in `assist`. */
-import { EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../core/annotations.ts';
+import { AVOID, EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../core/annotations.ts';
 import type { ApiObject } from '../../dev/controlplane/api.ts';
 
 type Value = string | null;
@@ -46,6 +46,10 @@ export const harmfulToNodes: Readonly<Record<string, NodePatch>> = {
   'another value of the record': change('removed', undefined, 'no'),
   'the loss of label and record': change('put-back', null, null),
   'another label': ['plain', { metadata: { labels: { role: 'b' } } }],
+  'another label beside the one for pools': [
+    'plain',
+    { metadata: { labels: { [AVOID]: 'true', role: 'b' } } },
+  ],
   'the loss of another label': ['other', { metadata: { labels: { role: null } } }],
   'a drain': ['other', { metadata: { annotations: { 'sluice.dev/drain': 'true' } } }],
   'the loss of another annotation': ['other', { metadata: { annotations: { note: null } } }],
@@ -64,6 +68,8 @@ export const usualForNodes: Readonly<Record<string, NodePatch>> = {
   'a removal': change('labelled', null, ''),
   'the same removal again': change('labelled', null, ''),
   'its end': change('labelled', '', null),
+  'the label for pools': ['other', { metadata: { labels: { [AVOID]: 'true' } } }],
+  'the end of that label': ['other', { metadata: { labels: { [AVOID]: null } } }],
   'the removal of a value': change('valued', null, 'yes'),
   'the recorded value': change('removed', 'yes', null),
   'the end of a record, after somebody put the label back': change('put-back', undefined, null),

@@ -26,7 +26,9 @@ describe('an address whose node dies while another joins', () => {
     await world.writesOf(() => [world.start(), world.egressIP('web', ['10.0.2.1'])]);
     world.joining('new');
     await world.writesOf(() => world.prober.setReachable(world.nodesOf('web'), false));
-    await assertSaid(/while node new has no valid \S+; if that lasts, delete the node/);
+    await assertSaid(
+      /while node new has no valid \S+; if that lasts, name the node .* or delete it/,
+    );
     await world.builtIn.stop();
     await world.writesOf(() => world.node('new', {}));
     await assertSaid(/although a node could host it; it tries again only after a change/);

@@ -1,9 +1,11 @@
 /** A world in assist: Sluice steers the label, and the built-in controller assigns. */
 import { EGRESS_ASSIGNABLE, REMOVED_LABEL } from '../../core/annotations.ts';
+import { EGRESSIP_CRD_NAME, EGRESSIP_CRDS } from '../../core/egressip-crd.ts';
 import { property } from '../../core/json.ts';
 import { EGRESSIPS, EVENTS, NODES } from '../../core/kinds.ts';
 import { wayOf } from '../../core/ways.ts';
 import type { ReleaseName } from '../../dev/emulators/built-in/releases.ts';
+import { sluiceCrd } from '../../dev/emulators/network-operator.ts';
 import { World, type WorldOptions } from './world.ts';
 
 /** Another `way` is that of the publisher alone. */
@@ -21,6 +23,12 @@ export async function startBoth(world: World): Promise<void> {
 export async function playRelease(world: World, release: ReleaseName): Promise<void> {
   world.builtIn.release = release;
   await world.builtIn.restart();
+  await world.settle();
+}
+
+/** Sluice's own CRD does not show whether the built-in controller obeys selectors. */
+export async function installOwnCrd(world: World): Promise<void> {
+  world.cluster.set(EGRESSIP_CRDS, EGRESSIP_CRD_NAME, { ...sluiceCrd() });
   await world.settle();
 }
 

@@ -1,5 +1,6 @@
 /** Which files of a folder or archive hold objects that an answer needs. */
 import { evidence } from '../../../analysis/check.ts';
+import { EGRESSIP_CRD_NAME } from '../../../core/egressip-crd.ts';
 import { diagnosticKinds, FRR_NAMESPACE, kinds } from '../../../core/kinds.ts';
 
 /** Where frr-k8s usually runs: on OpenShift, alone, and with MetalLB. */
@@ -27,11 +28,14 @@ export const resourceOf = (apiVersion: string, plural: string): string =>
 /** The Events of both APIs are kept under this name. */
 export const EVENT_RESOURCE: string = 'core/events';
 
+const CRD_RESOURCE: string = 'apiextensions.k8s.io/customresourcedefinitions';
+
 export const resources: ReadonlySet<string> = new Set([
   ...Object.values({ ...kinds, ...diagnosticKinds })
     .filter((kind) => kind !== kinds.Event && kind !== kinds.Machine)
     .map(({ apiVersion, plural }) => resourceOf(apiVersion, plural)),
   ...ofManager,
+  CRD_RESOURCE,
   ...admissionKinds.map((plural) => `${ADMISSION}/${plural}`),
 ]);
 
@@ -65,6 +69,8 @@ export function gatheredAs(name: string, podsIn: readonly string[]): Gathered | 
   const resource = rest.split('/', 2).join('/');
   if (resource === EVENT_RESOURCE)
     return { root, isNeeded: namespace === 'default' && hasObjectsName(name) };
+  if (resource === CRD_RESOURCE)
+    return { root, isNeeded: rest === `${resource}/${EGRESSIP_CRD_NAME}` && hasObjectsName(name) };
   const isNeeded =
     resource === 'core/pods' || /^pods\/([^/]+)\/\1$/.test(rest)
       ? podsIn.includes(namespace ?? '') ||

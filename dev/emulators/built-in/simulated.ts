@@ -1,4 +1,6 @@
 /** The built-in controller in a simulated cluster. */
+import { EGRESSIP_CRD_NAME, EGRESSIP_CRDS } from '../../../core/egressip-crd.ts';
+import type { JsonObject } from '../../../core/json.ts';
 import { EGRESSIPS } from '../../../core/kinds.ts';
 import type { Clock, KubeAnswer, KubeRequest, Prober } from '../../../core/ports.ts';
 import { type Activity, round } from '../../../simulation/activity.ts';
@@ -12,7 +14,7 @@ import {
   webhookFailure,
   type WebhookState,
 } from './policy.ts';
-import { NEWEST, type ReleaseName } from './releases.ts';
+import { NEWEST, type ReleaseName, releaseOf } from './releases.ts';
 import { Requests } from './requests.ts';
 
 interface Surroundings {
@@ -20,6 +22,13 @@ interface Surroundings {
   readonly clock: Clock;
   readonly cluster: SimulatedCluster;
   readonly prober: Prober;
+}
+
+/** The CRD that comes with the release, as far as Sluice reads it. */
+export function crdOf(release: ReleaseName): JsonObject {
+  const fields = releaseOf(release).obeysSelectors ? { egressNodeSelector: {} } : {};
+  const schema = { openAPIV3Schema: { properties: { spec: { properties: fields } } } };
+  return { metadata: { name: EGRESSIP_CRD_NAME }, spec: { versions: [{ served: true, schema }] } };
 }
 
 export class SimulatedBuiltIn {
@@ -49,6 +58,8 @@ export class SimulatedBuiltIn {
     if (this.#life !== undefined) return;
     const { cluster: simulated, clock, prober } = this.#around;
     const cluster = { watch: simulated.watch.bind(simulated), request: this.#serve.bind(this) };
+    simulated.set(EGRESSIP_CRDS, EGRESSIP_CRD_NAME, crdOf(this.release));
+    simulated.setServed(EGRESSIP_CRDS, true);
     const stop = new AbortController();
     const settings = { ...this.#settings, release: this.release };
     const controller = new BuiltInController({ cluster, clock, prober }, settings);

@@ -11,7 +11,7 @@ import type { NodeState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
 import { Arrivals, failedDrain } from './arrivals.ts';
 import { Deadlines } from './deadlines.ts';
-import { hasLabel, hasRecord, removal, restoration } from './label-state.ts';
+import { isOffered, isWithheld, removal, restoration } from './label-state.ts';
 import { type AssistState, assistStateOf, decidedOn, isHeld } from './node-states.ts';
 import { OtherNodes } from './other-nodes.ts';
 import type { Displaced } from './room.ts';
@@ -79,7 +79,7 @@ function onDrained(node: NodeState, { others, arrivals }: Pass): LabelDecision {
 /** The built-in controller avoids this node by itself, but it knows nothing of drains. */
 function onNotReady(node: NodeState, pass: Pass): LabelDecision | undefined {
   const because = describeFailure(node);
-  if (node.draining && !hasLabel(node)) return removal(because, '');
+  if (node.draining && !isOffered(node)) return removal(because, '');
   if (isAwaited(node, pass)) return removal(`${because}, and an address waits for it`, '');
   return restoration(node, `${because}, so ${BUILT_IN} avoids it even with the label`);
 }
@@ -95,7 +95,7 @@ function isAwaited(node: NodeState, pass: Pass): boolean {
 
 /** Nothing else keeps addresses off the node, so its label stays off while it can be spared. */
 function onDeadUnnoticed(node: NodeState, { others, stranded }: Pass): LabelDecision {
-  const need = hasLabel(node) ? others.needOfDead(node) : '';
+  const need = isOffered(node) ? others.needOfDead(node) : '';
   return removal(describeFailure(node), need || describeStranded(stranded.withoutCandidate(node)));
 }
 
@@ -157,7 +157,7 @@ const needOfHeld = (node: NodeState, { stranded }: Pass): string =>
 /** A client that writes the whole node also deletes the record, and only the time shows that. */
 function isPutBack(node: NodeState, borrowedMs: number): boolean {
   const isAfterRemoval = decidedOn(node)?.action === 'remove' && node.label.changedMs > borrowedMs;
-  return hasLabel(node) && (hasRecord(node) || isAfterRemoval);
+  return isOffered(node) && (isWithheld(node) || isAfterRemoval);
 }
 
 const describeDrained = ({ drainReason }: NodeState): string =>

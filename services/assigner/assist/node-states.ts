@@ -2,12 +2,12 @@
 import type { LabelDecision } from '../../../core/events/decision.ts';
 import type { NodeState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
-import { hasFailedDrain, hasLabel, hasRecord } from './label-state.ts';
+import { hasFailedDrain, hasLabel, isOffered, isWithheld } from './label-state.ts';
 
 export type AssistState =
   /** It matches SLUICE_EGRESS_NODES and works, but has no label yet. */
   | 'new'
-  /** It is no egress node. */
+  /** It has no label, and is in no pool whose selector has the line on `AVOID`. */
   | 'untouched'
   /** The way is no longer assist. */
   | 'released'
@@ -35,7 +35,7 @@ export type AssistState =
 
 export function assistStateOf(state: State, node: NodeState): AssistState {
   if (isLabelDue(state, node)) return 'new';
-  if (!hasLabel(node) && !hasRecord(node)) return 'untouched';
+  if (!isOffered(node) && !isWithheld(node)) return 'untouched';
   if (state.roles.chooses === 'sluice') return 'released';
   // A failed drain is not forgotten while a new log lacks the first probe of the node.
   const isUnprobed = node.ready && node.reachable === undefined && !node.usable;
@@ -64,7 +64,7 @@ const hasDrainFailed = (node: NodeState): boolean =>
 /** The node matches SLUICE_EGRESS_NODES, but is no egress node yet. */
 export function awaitsLabel({ egressNodes, roles }: State, node: NodeState): boolean {
   if (egressNodes === undefined || roles.chooses !== 'built-in') return false;
-  if (!node.exists || node.excluded || hasLabel(node) || hasRecord(node)) return false;
+  if (!node.exists || node.excluded || hasLabel(node) || isWithheld(node)) return false;
   return egressNodes.matches(node.labels);
 }
 
@@ -80,4 +80,4 @@ export const decidedOn = ({ label, uid }: NodeState): LabelDecision | undefined 
 
 /** Sluice has the label, and has not decided to give it back. A new log has no decision. */
 export const isHeld = (node: NodeState): boolean =>
-  !hasLabel(node) && (decidedOn(node)?.action ?? 'remove') === 'remove';
+  !isOffered(node) && (decidedOn(node)?.action ?? 'remove') === 'remove';

@@ -4,13 +4,16 @@ import type { NodeState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
 import type { Deadlines } from './deadlines.ts';
 import { cloudDeadlineMs } from './arrivals.ts';
-import { hasLabel, hasRecord } from './label-state.ts';
+import { isOffered, isWithheld } from './label-state.ts';
 import type { OtherNodes } from './other-nodes.ts';
 import { type Displaced, hasSibling, suits } from './room.ts';
 import { readingsOf } from './selectors.ts';
 
 /** A move leaves an address without a status and a request to the cloud only for milliseconds. */
 const EMPTY_STATUS_MS: number = 2_000;
+
+/** A controller that obeys selectors serves a new one only after its next round of probes. */
+const FIRST_NODE_MS: number = 7_000;
 
 /**
  * An instance serves one pass over the nodes. It ignores an address that only waits beside a
@@ -65,9 +68,11 @@ export class Stranded {
   }
 
   #dueMs({ label }: NodeState, { egressIP, address }: Displaced): number {
-    const { cloud, cloudConfigs } = this.#state;
+    const { cloud, cloudConfigs, reading } = this.#state;
     const { observedMs, releasedMs } = egressIP;
-    const dueMs = Math.max(observedMs, releasedMs, label.changedMs) + EMPTY_STATUS_MS;
+    const isNew = egressIP.refusals.get(address.text)?.previous === '';
+    const waitMs = isNew && reading === 'obeyed' ? FIRST_NODE_MS : EMPTY_STATUS_MS;
+    const dueMs = Math.max(observedMs, releasedMs, label.changedMs) + waitMs;
     const isRequested = cloud && cloudConfigs.has(address.text);
     return isRequested ? Math.max(dueMs, cloudDeadlineMs(egressIP, isRequested)) : dueMs;
   }
@@ -75,4 +80,4 @@ export class Stranded {
 
 /** A drained node that works gets its label back when an address needs it. */
 const isCandidate = (node: NodeState): boolean =>
-  hasLabel(node) ? !hasFailed(node.condition) : node.usable && hasRecord(node);
+  isOffered(node) ? !hasFailed(node.condition) : node.usable && isWithheld(node);

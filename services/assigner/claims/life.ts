@@ -1,4 +1,5 @@
 /** The life of a claim: its states, and all that leads from one to the next (ADR 78). */
+import { withAvoidLine } from '../../../core/avoid.ts';
 import { canonicalAddress, parseAddress } from '../../../core/address.ts';
 import {
   type Allocation,
@@ -181,7 +182,7 @@ const releaseOf = (range: string, all: readonly string[]): Release => ({
 
 /** What is invalid or refused is not passed on: the EgressIP keeps what it has. */
 function allocationOf(
-  { claims }: State,
+  { claims, reading }: State,
   { egressIP, decided }: Entry,
   claim: Claim,
   addresses: readonly string[],
@@ -190,7 +191,8 @@ function allocationOf(
   const range = claims.layout.ranges.get(claim.range);
   const last = egressIP ?? decided?.allocation;
   const podSelector = pods === undefined ? claim.podSelector : usable(last?.podSelector);
-  const nodeSelector = range?.invalid === '' ? range.spec.nodeSelector : last?.nodeSelector;
+  const pool = range?.invalid === '' ? range.spec.nodeSelector : last?.nodeSelector;
+  const nodeSelector = pool && reading === 'obeyed' ? withAvoidLine(pool) : pool;
   return {
     range: claim.range,
     namespaceUid: claim.namespaceUid,

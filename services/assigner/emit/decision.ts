@@ -70,7 +70,6 @@ function decisionOn(state: State, egressIP: EgressIPState, uid: string): Decided
     problemReasons: problems.length === 0 ? none : problems.map(({ reason }) => reason),
     kubeEvents: [],
     ...(state.follows && { followed: true }),
-    ...(egressIP.evidence !== undefined && { selector: egressIP.evidence }),
   };
 }
 
@@ -81,7 +80,6 @@ function isKnown(egressIP: EgressIPState, decision: Decided): boolean {
     decided.mark === decision.mark &&
     decided.cloud === decision.cloud &&
     decided.followed === decision.followed &&
-    decided.selector === decision.selector &&
     same(decided.placements, decision.placements) &&
     same(decided.refusals, decision.refusals) &&
     same(decided.problems ?? none, decision.problems) &&

@@ -46,16 +46,10 @@ export function describeDecision(
         sentences.refused(refusal.address, explainRefusal(refusal, pool, next.placements)),
       );
   lines.push(...describeProblems(egressIP.decided, next), ...cloudNews);
-  if (next.selector !== egressIP.decided?.selector) lines.push(describeEvidence(next));
   if (lines.length === 0 && egressIP.decided && egressIP.decided.followed !== next.followed)
     lines.push(`${next.followed === true ? BUILT_IN : 'Sluice'} chooses the nodes from now on`);
   if (lines.length === 0) lines.push(sentences.mark(next.mark));
   return lines;
-}
-
-function describeEvidence({ selector }: Decided): string {
-  if (selector === undefined) return `its nodes no longer show whether ${BUILT_IN} obeys selectors`;
-  return `its nodes show that ${BUILT_IN} ${selector === 'obeyed' ? 'obeys' : 'ignores'} selectors`;
 }
 
 /** If more nodes than this are unavailable, they are grouped by their condition. */

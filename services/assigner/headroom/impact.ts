@@ -101,7 +101,6 @@ function* planned(
 ): Steps<readonly UnassignedAddress[]> {
   const small = new State({ ...state.settings, excluded: state.excluded });
   small.predict();
-  small.reading = state.reading;
   small.advanceTime(state.nowMs);
   const deleted = [...lost].map(({ name, uid }) => ({ kind: 'NodeDeleted', name, uid }) as const);
   for (const [index, stored] of nearby(state, lost, few).entries()) {

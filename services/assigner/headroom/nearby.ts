@@ -89,9 +89,10 @@ function eventsOf(
   nodes: Iterable<NodeState>,
   egressIPs: Iterable<EgressIPState>,
 ): readonly StoredEvent[] {
-  const { cloud, beside } = state;
+  const { cloud, beside, reading: selectors } = state;
   const platform = { platform: cloud ? 'AWS' : 'None', infrastructureName: '' };
-  const facts: Fact[] = [{ kind: 'PlatformObserved', ...platform, ...(beside && { beside }) }];
+  const builtIn = { ...(beside && { beside }), ...(selectors && { selectors }) };
+  const facts: Fact[] = [{ kind: 'PlatformObserved', ...platform, ...builtIn }];
   const decisions: Event[] = [];
   for (const node of nodes) facts.push(...factsOf(state, node));
   for (const { observed, decided } of egressIPs) {

@@ -16,8 +16,7 @@ export function overviewOf(state: State, mismatches: readonly Mismatch[]): Overv
   const marked = all.filter(({ observed }) => observed?.annotations[EGRESSIP_MARK] !== undefined);
   const found = Object.values(traits).flatMap((find) => find(state, mismatches));
   const unusual = [...new Set(found.map(({ name }) => name))];
-  const sets = [...state.groups].map(({ egressIPs }) => egressIPs);
-  const samples = [...sets, ...Object.values(state.witnesses)].flatMap(([one]) => one?.name ?? []);
+  const samples = [...state.groups].flatMap(({ egressIPs: [one] }) => one?.name ?? []);
   if (unusual.length + samples.length > MOST_NAMES) return undefined;
   return {
     unusual,

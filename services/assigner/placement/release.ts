@@ -5,6 +5,7 @@ import { parseAddress } from '../../../core/address.ts';
 import { describeDrain } from '../../../core/node-annotations.ts';
 import { failureOf, forgetConfirmed, recordRefusal } from '../state/cloud.ts';
 import type { EgressIPState } from '../state/entities.ts';
+import { isUnsteerable } from '../assist/unsteerable.ts';
 import type { State } from '../state/state.ts';
 import { clearAwaitingBetterNode, mustStayForNow } from './assign.ts';
 import { eligibilityOf, explainEligibility, mayStay } from './eligibility.ts';
@@ -168,6 +169,8 @@ function evictIfBetterNode(state: State, egressIP: EgressIPState, address: strin
   if (blockerOf(state, address) !== undefined) return;
   if (mustStayForNow(egressIP, address)) return void state.cycle.toReconsider.add(egressIP);
   const { drainReason } = state.node(node);
+  // A plan for assist predicts no move that the labels cannot bring about.
+  if (drainReason !== '' && state.reading === 'obeyed' && isUnsteerable(state, egressIP)) return;
   if (drainReason !== '') {
     const because = `${node} is drained: ${describeDrain(drainReason)}`;
     return evict(state, egressIP, address, because, true);

@@ -1,5 +1,6 @@
 /** Objections to the first write: another EgressIP controller, or a CRD that is too old. */
-import { listOf, property, textOf } from '../../../core/json.ts';
+import { hasField } from '../../../core/egressip-crd.ts';
+import { property, textOf } from '../../../core/json.ts';
 import type { KubeAnswer } from '../../../core/ports.ts';
 import type { BuiltIn } from '../../../core/ways.ts';
 import type { Objection } from '../state/standing.ts';
@@ -144,12 +145,3 @@ function crdObjection(answer: KubeAnswer | undefined): Objection | undefined {
 /** Whether the status of an EgressIP can have conditions. If the CRD cannot be read, it cannot. */
 export const crdKeepsConditions = ({ status, body }: KubeAnswer): boolean =>
   status === 200 && hasField(body, 'status', 'conditions');
-
-/** Whether the API server stores this field of a custom resource. */
-function hasField(crd: unknown, part: 'spec' | 'status', field: string): boolean {
-  const versions = listOf(property(crd, 'spec', 'versions'));
-  const served = versions.find((version) => property(version, 'served') === true);
-  const schema = property(served, 'schema', 'openAPIV3Schema', 'properties', part);
-  const keepsAll = property(schema, 'x-kubernetes-preserve-unknown-fields') === true;
-  return keepsAll || property(schema, 'properties', field) !== undefined;
-}

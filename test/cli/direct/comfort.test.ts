@@ -10,6 +10,7 @@ import {
 } from '../../../core/annotations.ts';
 import { assignable, egressIPObject, nodeObject } from '../../../dev/cluster/objects.ts';
 import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftovers.ts';
+import { platformCrd, sluiceCrd } from '../../../dev/emulators/network-operator.ts';
 import { ask } from './ask.ts';
 
 const ADDRESS = '10.0.1.1';
@@ -165,11 +166,17 @@ describe('a plan with an egressNodeSelector', () => {
     assert.doesNotMatch(await answer('plan --lose a', cluster, 3), /egressNodeSelector/);
   });
 
-  it('goes by what the statuses show', async () => {
+  it('goes by the CRD', async () => {
+    const planWith = (crd: object): Promise<string> =>
+      answer('plan', [...cluster, crd], 3, manifest);
+    assert.match(await planWith(platformCrd('1.4')), / ignores the egressNodeSelector/);
+    assert.match(await planWith(sluiceCrd()), /may ignore the egressNodeSelector/);
+    assert.doesNotMatch(await planWith(platformCrd('1.5')), /ignore/);
+  });
+
+  it('goes by the field of the EgressIPs if the dump lacks the CRD', async () => {
     const pooled = { ...egressIPObject('web', [ADDRESS], pool), status };
-    const ignoring = [nodeObject('a', 1, { labels }), pooled];
-    assert.match(await answer('plan', ignoring, 3, manifest), / ignores the egressNodeSelector/);
-    const obeying = [nodeObject('a', 1, { labels: pool }), pooled];
-    assert.doesNotMatch(await answer('plan', obeying, 3, manifest), /ignore/);
+    const objects = [nodeObject('a', 1, { labels: pool }), pooled];
+    assert.doesNotMatch(await answer('plan', objects, 3, manifest), /ignore/);
   });
 });

@@ -193,6 +193,15 @@ export class Site extends Cluster {
     await this.post(egressIPs, { ...egressIPObject(name, addresses), metadata });
   }
 
+  /** The same with a selector in the spec. */
+  async requestIn(pool: object, name: string, addresses: readonly string[]): Promise<void> {
+    const { spec, ...rest } = egressIPObject(name, addresses);
+    await this.post(egressIPs, {
+      ...rest,
+      spec: { ...(spec as object), egressNodeSelector: pool },
+    });
+  }
+
   /** Address → node. */
   get placements(): ReadonlyMap<string, string> {
     const items = [...this.egressIPs.objects.values()].flatMap(placedIn);
