@@ -80,7 +80,8 @@ function statusProblems(
 ): readonly Problem[] {
   const { phase, api, sinceMs } = status;
   // `outgoing.ts` reports these nodes.
-  const conditions = status.conditions.filter(({ type }) => type !== 'AllNodesAdvertised');
+  const reported = ['AllNodesAdvertised', ...(phase === 'Ready' ? ['PodAddressesKept'] : [])];
+  const conditions = status.conditions.filter(({ type }) => !reported.includes(type));
   const isConfig = object.startsWith(`${configTopic(status)}/`);
   const problemOf = (kind: Kind, state: string, condition: Condition | undefined): Problem => {
     const advice = condition ? adviceOn(condition, snapshot.bgp, api) : '';

@@ -12,6 +12,8 @@ import { isOfOlm } from './olm.ts';
 
 type Right = readonly [component: string, verb: string, kind: Kind, subresource?: string];
 
+const NO_NAT_SOURCES: Kind = { ...kinds.NoNatSource, plural: kinds.FRRConfiguration.plural };
+
 const egressWatches: readonly Right[] = [
   ['watcher', 'watch', kinds.Node],
   ['watcher', 'watch', kinds.EgressIP],
@@ -23,6 +25,7 @@ const bgpWatches: readonly Right[] = [
   ['watcher', 'watch', kinds.BGPRouting],
   ['watcher', 'watch', kinds.BGPSessionState],
   ['watcher', 'watch', kinds.FRRNodeState],
+  ['watcher', 'watch', NO_NAT_SOURCES],
   // Without these, the watcher would miss bgp-cloud-connector.
   ['watcher', 'watch', kindOf('apps/v1', 'deployments', '')],
   ['watcher', 'create', kindOf('authorization.k8s.io/v1', 'subjectaccessreviews', '')],
@@ -51,6 +54,7 @@ const writeRights: Readonly<Record<Written, readonly Right[]>> = {
     ['publisher', 'patch', kinds.BGPRouting, 'status'],
     ['publisher', 'create', kinds.ClusterUserDefinedNetwork],
     ['publisher', 'create', kinds.FRRConfiguration],
+    ['publisher', 'create', NO_NAT_SOURCES],
   ],
 };
 
@@ -101,8 +105,10 @@ export async function rightsFinding(
   if (failed !== undefined) return unread(check, failed);
   const missing = rights
     .filter((_, index) => property(answers[index]?.body, 'status', 'allowed') !== true)
-    .map(([component, verb, { plural }, subresource]) => {
-      return `the ${component} may not ${verb} ${plural}${subresource ? `/${subresource}` : ''}`;
+    .map(([component, verb, kind, subresource]) => {
+      const what = subresource ? `${kind.plural}/${subresource}` : kind.plural;
+      const where = kind === NO_NAT_SOURCES ? ` in ${kind.namespace}` : '';
+      return `the ${component} may not ${verb} ${what}${where}`;
     });
   const remedy = isOfOlm(release)
     ? 'apply olm/publisher-policies.yaml (docs/install/olm.md)'

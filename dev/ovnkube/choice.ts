@@ -3,7 +3,6 @@ import type { BuiltInSettings } from '../emulators/built-in/controller.ts';
 import { type Release, releaseOf } from '../emulators/built-in/releases.ts';
 import type { ControlPlane } from '../controlplane/controlplane.ts';
 import { ClusterManager } from '../emulators/built-in-controller.ts';
-import { FRR_NAMESPACE } from '../emulators/frrk8s/objects.ts';
 import { openOvnk, type OvnkDouble } from '../emulators/ovnk/ovnk.ts';
 import {
   egressFlags,
@@ -42,7 +41,7 @@ export async function openRoutingController(
   if (OVNKUBE === '' && features === 'off')
     return { stop: () => Promise.resolve(), logTail: () => '' };
   const options = { missesRemovedLabels: true, release };
-  if (OVNKUBE === '') return { ...openOvnk(plane, FRR_NAMESPACE, options), logTail: () => '' };
+  if (OVNKUBE === '') return { ...openOvnk(plane, options), logTail: () => '' };
   // Up to 1.3, RouteAdvertisements never start without the EgressIP controller.
   const needed = release >= '1.4' ? [] : egressFlags({ probing: 'off' });
   const program = new Ovnkube(

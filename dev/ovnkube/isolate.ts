@@ -24,7 +24,7 @@ async function isolated(inner: readonly string[]): Promise<readonly string[]> {
     process.exit(2);
   }
   // A build needs the network.
-  await findTools(['kube-apiserver', 'etcd', 'nats-server', 'helm', 'kubectl']);
+  await findTools(['kube-apiserver', 'etcd', 'nats-server', 'helm', 'kubectl', 'statuscleaner']);
   const user = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user'];
   return ['unshare', ...user, '--net', 'sh', '-ec', 'ip link set lo up; exec "$@"', 'sh', ...inner];
 }

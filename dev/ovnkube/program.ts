@@ -55,7 +55,7 @@ const dataPlane: readonly string[] = [
 const ownFolders = 'mount -t tmpfs tmpfs /run; mount -t tmpfs tmpfs /var/log; exec "$@"';
 
 /** The subnets of `nodeObject`. It would replace any others. */
-const CLUSTER_SUBNETS = '127.64.0.0/16/24';
+const CLUSTER_SUBNETS = '127.64.0.0/14/24';
 
 const isStarted = /^ovnkube_clustermanager_ready_duration_seconds (?!0$)/m;
 

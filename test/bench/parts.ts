@@ -12,6 +12,7 @@ import { benchEgress } from './egress.ts';
 import { benchHeadroom } from './headroom.ts';
 import { benchLargeMove } from './large-move.ts';
 import { benchMoveWithNamespaces, benchWhyPod } from './namespaces.ts';
+import { benchNoNat } from './no-nat.ts';
 import { benchNorthbound } from './northbound.ts';
 import { benchOneEgressIP } from './one-egressip.ts';
 import { benchProbes } from './probes.ts';
@@ -61,6 +62,7 @@ export const parts: Readonly<Record<string, Part>> = {
   'reaction-attack': benchAttack,
   egress: benchEgress,
   routing: benchRouting,
+  'no-nat': benchNoNat,
   routers: computing(benchRouters),
   'beside-assist': () => benchBeside('assist'),
   'beside-pools': () => benchBeside('pools'),

@@ -21,6 +21,8 @@ const adoptedZones = zones3.slice(0, 2);
 /** The connector has left objects for zones a and b. Zone c has a router, but no peer group. */
 async function afterTheSwitch(selector: object, network: object = layer2, zones = adoptedZones) {
   const cluster = BgpBench.withNodes('abc');
+  // From 1.5 on, each node that is left out would also be reported for its NAT.
+  cluster.release = '1.4';
   for (const [index, { nodeSelector, neighbors }] of zones.entries()) {
     const peers = neighbors.map(({ address, remoteASN: asn }) => {
       return { address, asn, disableMP: true, toReceive: { allowed: { mode: 'all' } } };

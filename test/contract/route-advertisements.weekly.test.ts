@@ -122,11 +122,11 @@ describe(`the contract for RouteAdvertisements, with ${whichManager}`, function 
       assert.deepEqual((await site.api.get(`${frrConfigurations}/a`)).spec.raw, raw);
     });
 
-    it('selects the name of its node as the host name, whatever the label says', async () => {
+    it('selects the hostname label of its node, or up to 1.4 the name', async () => {
       await site.label('a1', { 'kubernetes.io/hostname': 'short' });
       await advertise('host', '10.114.0.0/16');
       assert.deepEqual(site.copies.get('a/a1')?.spec?.nodeSelector, {
-        matchLabels: { 'kubernetes.io/hostname': 'a1' },
+        matchLabels: { 'kubernetes.io/hostname': tested.servesEachNode ? 'short' : 'a1' },
       });
     });
 
@@ -164,7 +164,7 @@ describe(`the contract for RouteAdvertisements, with ${whichManager}`, function 
       await site.untilAdvertised({});
     });
 
-    it('is refused with both families on one session, and keeps its copies', async () => {
+    it('reports both families on one session, and up to 1.4 keeps its copies', async () => {
       await advertise('session', '10.121.0.0/16');
       const [both, message] = tested.refusesDualStack
         ? [
@@ -174,13 +174,23 @@ describe(`the contract for RouteAdvertisements, with ${whichManager}`, function 
         : [{ disableMP: false }, /DisableMP==false not supported/];
       const neighbor = { address: NEIGHBOR, asn: 1, ...both };
       await site.source('a', [], { bgp: { routers: [{ asn: 2, neighbors: [neighbor] }] } });
+      if (tested.servesEachNode) {
+        await site.untilDegraded(message);
+        return site.untilAdvertised({});
+      }
       await site.untilReason('ConfigurationError', message);
       assert.deepEqual(site.advertised, inZoneA('10.121.0.0/16'));
     });
 
-    it('is refused as a whole while a zone has no neighbor of the right family', async () => {
+    it('up to 1.4 is refused as a whole while a zone has no neighbor of that family', async () => {
       await advertise('old', '10.122.0.0/16');
       await site.source('b', ['2001:db8::1']);
+      if (tested.servesEachNode) {
+        await site.untilDegraded(/node "b1".*no routes or peers match/);
+        await site.network('new', layer2('10.123.0.0/16'));
+        await site.untilAdvertised(inZoneA('10.122.0.0/16', '10.123.0.0/16'));
+        return assert.equal(site.condition?.status, 'True');
+      }
       await site.untilReason('ConfigurationError', /"b" selected for node "b1" has no VRF match/);
       await site.assertNoReaction(async () => {
         await site.network('new', layer2('10.123.0.0/16'));
@@ -193,7 +203,15 @@ describe(`the contract for RouteAdvertisements, with ${whichManager}`, function 
       await site.untilReason('Accepted');
     });
 
-    it('from 1.3 on is Accepted but stale while a router lacks node-primary-ifaddr', async () => {
+    it('loses its copies when it is refused as a whole, from 1.5 on', async () => {
+      await advertise('whole', '10.126.0.0/16');
+      const spec = { advertisements: ['PodNetwork', 'EgressIP'] };
+      await site.api.patch(`${advertisements}/${site.name}`, { spec });
+      await site.untilReason('ConfigurationError');
+      await site.untilAdvertised(tested.servesEachNode ? {} : inZoneA('10.126.0.0/16'));
+    });
+
+    it('in 1.3 and 1.4 is stale while a router lacks node-primary-ifaddr', async () => {
       const forget = (node: string): Promise<unknown> =>
         site.api.patch(`${nodes}/${node}`, {
           metadata: { annotations: { [PRIMARY_IFADDR]: null } },

@@ -151,6 +151,16 @@ export class RoutingSite extends Cluster {
     });
   }
 
+  async untilDegraded(message: RegExp): Promise<void> {
+    await this.eventually(`it is Degraded: ${message}`, () =>
+      this.#advertisements.objects
+        .get(this.name)
+        ?.status?.conditions?.some(
+          (one) => one.type === 'Degraded' && one.status === 'True' && message.test(one.message),
+        ),
+    );
+  }
+
   /** The generated FRRConfigurations, by `source/node`. */
   get copies(): ReadonlyMap<string, FrrConfiguration> {
     const own = [...this.#configs.objects.values()].filter(

@@ -1,5 +1,5 @@
 /** A routed network on the cluster. Nothing speaks BGP: a sleeping pod stands for frr-k8s. */
-import { ADVERTISEMENTS, CUDNS, FRR_CONFIGURATIONS, NAMESPACES, NODES } from '../../core/kinds.ts';
+import { ADVERTISEMENTS, CUDNS, NAMESPACES, NODES } from '../../core/kinds.ts';
 import {
   config,
   namespace,
@@ -9,7 +9,7 @@ import {
 } from '../../dev/cluster/bgp-objects.ts';
 import type { ApiObject } from '../../dev/controlplane/api.ts';
 import { platformCrds } from '../../dev/controlplane/crd.ts';
-import { FRR_NAMESPACE } from '../../dev/emulators/frrk8s/objects.ts';
+import { allFrrConfigurations, FRR_NAMESPACE } from '../../dev/emulators/frrk8s/objects.ts';
 import { reconcile } from '../../dev/emulators/ovnk/reconcile.ts';
 import { type Cluster, until } from './cluster/cluster.ts';
 import { pauseImage } from './cluster/node-files.ts';
@@ -55,7 +55,7 @@ export async function advertise(cluster: Cluster): Promise<void> {
     nodes: await all(NODES),
     networks: await all(CUDNS),
     advertisements: await all(ADVERTISEMENTS),
-    configs: await all(FRR_CONFIGURATIONS),
+    configs: await all(allFrrConfigurations),
   };
   const requests = reconcile(seen, Date.now());
   for (let next = requests.next(); !next.done; next = requests.next({ status: 200, message: '' })) {

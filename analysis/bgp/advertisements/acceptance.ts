@@ -51,9 +51,9 @@ export function acceptanceOf(advertisements: Advertisements): Result {
   return { state: 'broken', reason: 'AdvertisementsRefused', detail, remedy };
 }
 
-function remedyFor(advertisements: Advertisements, message: string): string {
+export function remedyFor(advertisements: Advertisements, message: string): string {
   const { sources } = advertisements;
-  const named = sources?.find((source) => message.split(/[\s"/]/).includes(nameOf(source)));
+  const named = sources?.find((source) => message.split(/[\s"/:]/).includes(nameOf(source)));
   const isAboutVrf = /\bVRF\b/.test(message);
   const target = textOf(property(advertisements.object.spec, 'targetVRF'));
   if (isAboutVrf && target === 'default')

@@ -35,13 +35,18 @@ const TRAITS = {
   /** A RouteAdvertisements that stays refused keeps its first reason, until `00434fcac`. */
   keepsFirstReason: ['1.1', '1.3'],
   /** No route is updated while a router node lacks `node-primary-ifaddr`. */
-  needsIfaddr: ['1.3', NEWEST],
+  needsIfaddr: ['1.3', '1.4'],
   /** It cannot start while a network names a deleted RouteAdvertisements. No stand-in plays it. */
   needsAdvertisements: ['1.1', '1.3'],
   /** Copies of an FRRConfiguration have `allowas-in`, since `e08225fc3`. */
   allowsOwnAsn: ['1.4', NEWEST],
   /** A neighbor with `dualStackAddressFamily` is refused, since `cc84a978d`. */
   refusesDualStack: ['1.4', NEWEST],
+  /**
+   * A fault of one node or source costs only its copies, and shows in the condition `Degraded`. A
+   * refusal costs all copies. A node omits NAT only by its own copies, since `dabaa8b90`.
+   */
+  servesEachNode: ['1.5', NEWEST],
 } as const;
 
 export type Release = Readonly<Record<keyof typeof TRAITS, boolean>>;

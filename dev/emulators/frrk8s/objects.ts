@@ -5,6 +5,8 @@ export const FRR_NAMESPACE = 'openshift-frr-k8s';
 
 const group = 'frrk8s.metallb.io/v1beta1';
 export const frrConfigurations = `/apis/${group}/namespaces/${FRR_NAMESPACE}/frrconfigurations`;
+/** Its webhook and OVN-Kubernetes read all namespaces. */
+export const allFrrConfigurations = `/apis/${group}/frrconfigurations`;
 export const sessionStates = `/apis/${group}/namespaces/${FRR_NAMESPACE}/bgpsessionstates`;
 export const frrPods = `/api/v1/namespaces/${FRR_NAMESPACE}/pods`;
 

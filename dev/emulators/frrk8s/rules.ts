@@ -11,7 +11,7 @@ export interface Verdict {
   readonly warnings: readonly string[];
 }
 
-/** `existing` = all objects in frr-k8s' namespace; `nodes` = the labels by name. */
+/** `existing` = the objects of all namespaces; `nodes` = the labels by name. */
 export function judge(
   candidate: FrrConfiguration,
   existing: readonly FrrConfiguration[],

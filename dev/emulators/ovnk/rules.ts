@@ -2,17 +2,17 @@
  * The rules of OVN-Kubernetes for RouteAdvertisements and ClusterUserDefinedNetworks (rule B10).
  */
 import { familyOf as familyOfText } from '../../../core/address.ts';
+import { HOSTNAME } from '../../../core/annotations.ts';
 import { primaryIfaddr } from '../../../core/node-annotations.ts';
-import { type ReleaseName, releaseOf } from '../built-in/releases.ts';
+import { type Release, type ReleaseName, releaseOf } from '../built-in/releases.ts';
 import { familyOf, familyOfPrefix } from '../frrk8s/neighbor.ts';
 import {
-  FRR_NAMESPACE,
   type FrrConfiguration,
   type FrrSpec,
   type Neighbor,
   type Router,
 } from '../frrk8s/objects.ts';
-import { selectorOf, selects } from '../frrk8s/rules.ts';
+import { selectorOf } from '../frrk8s/rules.ts';
 import { allocate, keyOf, type NodeSubnets } from './node-subnets.ts';
 import {
   type Condition,
@@ -32,7 +32,7 @@ export interface AdvertisedWorld {
   /** Those that exist in some namespace. */
   readonly networks: readonly Network[];
   readonly nodes: readonly Node[];
-  /** All in the namespace of frr-k8s. */
+  /** Those of all namespaces. */
   readonly configs: readonly FrrConfiguration[];
   /** These two matter only where egress IPs are advertised. */
   readonly egressIPs?: readonly EgressIP[];
@@ -47,6 +47,8 @@ export interface Advertised {
    * change.
    */
   readonly generated: ReadonlyMap<string, FrrSpec> | undefined;
+  /** From 1.5 on, each of these costs only the copy that it names. */
+  readonly faults?: readonly string[];
 }
 
 const none: ReadonlyMap<string, FrrSpec> = new Map();
@@ -55,10 +57,16 @@ const none: ReadonlyMap<string, FrrSpec> = new Map();
 const RAW_PRIORITY = 10;
 
 /**
- * Waiting for something takes back what was advertised; a mistake leaves it. Undefined = the pass
- * fails, and leaves the status too.
+ * Waiting for something takes back what was advertised. Up to 1.4, a mistake leaves it. Undefined =
+ * the pass fails, and leaves the status too.
  */
 export function advertise(ra: RouteAdvertisements, state: AdvertisedWorld): Advertised | undefined {
+  const result = pass(ra, state);
+  if (result === undefined || !releaseOf(state.release).servesEachNode) return result;
+  return { ...result, generated: result.generated ?? none };
+}
+
+function pass(ra: RouteAdvertisements, state: AdvertisedWorld): Advertised | undefined {
   const networks = selectedBy(ra, state.networks);
   const nodes = state.nodes.filter(({ metadata }) =>
     selectorOf(ra.spec.nodeSelector).matches(metadata.labels ?? {}),
@@ -76,31 +84,83 @@ export function advertise(ra: RouteAdvertisements, state: AdvertisedWorld): Adve
   const egressIPs = hasEgressIPs ? egressIPsOf(ra, state) : [];
   if (nodes.length === 0) return pending('no nodes selected');
   if (configs.length === 0) return pending('no FRRConfigurations selected');
-  const { allowsOwnAsn, needsIfaddr, refusesDualStack } = releaseOf(state.release);
-  const problem = configs.map((one) => neighborProblem(one, refusesDualStack)).find(Boolean);
-  if (problem !== undefined) return mistaken(problem);
+  const release = releaseOf(state.release);
+  const problem = configs.map((one) => neighborProblem(one, release)).find(Boolean);
+  if (problem !== undefined && !release.servesEachNode) return mistaken(problem);
   const generated = new Map<string, FrrSpec>();
+  const faults: string[] = [];
   const subnets = allocate(state.nodes, state.networks);
+  const byHostname = Map.groupBy(state.nodes, ({ metadata }) => metadata.labels?.[HOSTNAME]);
+  const selectors = new Map(configs.map((one) => [one, selectorOf(one.spec?.nodeSelector)]));
   for (const node of nodes) {
     const { name, labels = {}, annotations = {} } = node.metadata;
+    const sources = configs.filter((one) => selectors.get(one)?.matches(labels));
     const each = podPrefixesOf(ra, networks, subnets.get(name) ?? {});
-    if (each.some(({ length }) => length === 0)) return mistaken(`node "${name}" has no subnet`);
+    if (each.some(({ length }) => length === 0)) {
+      if (!release.servesEachNode) return mistaken(`node "${name}" has no subnet`);
+      if (sources.length > 0) faults.push(`node "${name}": waiting for its subnet annotation`);
+      continue;
+    }
     const hosted = egressIPs.flatMap((egressIP) => hostPrefixOf(egressIP, name) ?? []);
     const prefixes = [...new Set([...each.flat(), ...hosted])].sort();
-    if (prefixes.length === 0) continue;
-    for (const config of configs.filter((one) => selects(one, labels))) {
-      const cidrs = needsIfaddr ? primaryIfaddr(annotations).value?.cidrs : [];
-      const addresses = cidrs?.map(({ address }) => address.text);
-      if (addresses === undefined) return undefined;
-      const spec = generatedFor(ra, networks, { name, addresses, prefixes }, config);
-      if (spec === undefined) return mistaken(noRouter(config.metadata.name, name));
+    if (prefixes.length === 0 || sources.length === 0) continue;
+    // Up to 1.4, the copy selects no node where the label differs from the name.
+    const hostname = release.servesEachNode ? labels[HOSTNAME] : name;
+    const namesakes = release.servesEachNode ? (byHostname.get(hostname)?.length ?? 0) : 1;
+    if (hostname === undefined || namesakes > 1) {
+      faults.push(hostnameFault(name, hostname, namesakes));
+      continue;
+    }
+    const cidrs = release.needsIfaddr ? primaryIfaddr(annotations).value?.cidrs : [];
+    const addresses = cidrs?.map(({ address }) => address.text);
+    if (addresses === undefined) return undefined;
+    for (const config of sources) {
+      const spec = generatedFor(ra, networks, { hostname, addresses, prefixes }, config);
+      if (spec === undefined && !release.servesEachNode)
+        return mistaken(noRouter(config.metadata.name, name));
+      const fault = neighborProblem(config, release);
+      if (spec === undefined || fault !== undefined) {
+        faults.push(`node "${name}": ${fault ?? noPeers(config)}`);
+        continue;
+      }
       const rawConfig = (spec.bgp?.routers ?? []).map(rawOf).join('');
-      const raw = allowsOwnAsn && { raw: { priority: RAW_PRIORITY, rawConfig } };
+      const raw = release.allowsOwnAsn && { raw: { priority: RAW_PRIORITY, rawConfig } };
       generated.set([ra.metadata.name, config.metadata.name, name].join('/'), { ...spec, ...raw });
     }
   }
   const accepted = conditionOf('True', 'Accepted', 'the resource is valid and is being applied');
-  return { condition: accepted, generated };
+  return { condition: accepted, generated, faults };
+}
+
+const hostnameFault = (node: string, hostname: string | undefined, namesakes: number): string =>
+  hostname === undefined
+    ? `node "${node}": waiting for ${HOSTNAME} label`
+    : `node "${node}": ${HOSTNAME}=${hostname} matches ${namesakes} nodes`;
+
+const noPeers = ({ metadata }: FrrConfiguration): string =>
+  `FRRConfiguration ${metadata.namespace}/${metadata.name}: no routes or peers match its VRF`;
+
+const MAX_REPORTED_FAULTS = 10;
+
+/** The conditions of the status. `refusals` are the failed writes of copies. */
+export function conditionsOf(
+  { condition, faults = [] }: Advertised,
+  refusals: readonly string[],
+  release?: ReleaseName,
+): readonly [accepted: Condition, ...Condition[]] {
+  const [refusal] = refusals;
+  if (!releaseOf(release).servesEachNode)
+    return [refusal === undefined ? condition : mistaken(refusal, 'InternalError').condition];
+  const type = 'Degraded';
+  if (condition.status !== 'True')
+    return [condition, { ...condition, type, status: 'True', reason: 'ReconciliationFailed' }];
+  const all = [...faults, ...refusals];
+  if (all.length === 0)
+    return [condition, { ...conditionOf('False', 'ConfigurationSucceeded', 'no fault'), type }];
+  const left = all.length - MAX_REPORTED_FAULTS;
+  const rest = left > 0 ? [`... and ${left} more node errors`] : [];
+  const message = [...all.slice(0, MAX_REPORTED_FAULTS), ...rest].join('\n');
+  return [condition, { ...conditionOf('True', 'NodeConfigurationFailed', message), type }];
 }
 
 /** The networks that it selects, by name. */
@@ -164,7 +224,7 @@ const pending = (message: string): Advertised => ({
   generated: none,
 });
 
-export const mistaken = (message: string, reason = 'ConfigurationError'): Advertised => ({
+const mistaken = (message: string, reason = 'ConfigurationError'): Advertised => ({
   condition: conditionOf('False', reason, message),
   generated: undefined,
 });
@@ -176,26 +236,26 @@ const noRouter = (config: string, node: string): string =>
 /** Older releases refuse disableMP false, newer ones refuse both families on one session. */
 function neighborProblem(
   { metadata, spec }: FrrConfiguration,
-  refusesDual: boolean,
+  { refusesDualStack }: Release,
 ): string | undefined {
   const neighbors = spec?.bgp?.routers?.flatMap((router) => router.neighbors ?? []) ?? [];
   const at = ({ address }: Neighbor): string =>
-    `not supported, seen on FRRConfiguration ${FRR_NAMESPACE}/${metadata.name} ` +
+    `not supported, seen on FRRConfiguration ${metadata.namespace}/${metadata.name} ` +
     `neighbor ${address ?? ''}`;
-  const multi = neighbors.find((neighbor) => neighbor.disableMP !== true);
+  const multi = neighbors.find((one) => !refusesDualStack && one.disableMP !== true);
   if (multi !== undefined) return `DisableMP==false ${at(multi)}`;
-  const dual = neighbors.find((one) => refusesDual && one.dualStackAddressFamily === true);
+  const dual = neighbors.find((one) => refusesDualStack && one.dualStackAddressFamily === true);
   return dual === undefined ? undefined : `DualStackAddressFamily==true ${at(dual)}`;
 }
 
 /** Of a Layer3 network, a node advertises only its own subnet. */
-const prefixesOf = (network: Network, own: NodeSubnets): readonly string[] =>
+export const prefixesOf = (network: Network, own: NodeSubnets): readonly string[] =>
   network.spec.network.layer3 === undefined
     ? subnetsOf(network)
     : [own[keyOf(network)] ?? []].flat();
 
 interface RouterNode {
-  readonly name: string;
+  readonly hostname: string;
   readonly addresses: readonly string[];
   /** What it advertises. */
   readonly prefixes: readonly string[];
@@ -205,7 +265,7 @@ interface RouterNode {
 function generatedFor(
   ra: RouteAdvertisements,
   networks: readonly Network[],
-  { name, addresses, prefixes }: RouterNode,
+  { hostname, addresses, prefixes }: RouterNode,
   { spec = {} }: FrrConfiguration,
 ): FrrSpec | undefined {
   const vrf = ra.spec.targetVRF ?? '';
@@ -234,8 +294,7 @@ function generatedFor(
   if (routers.length === 0) return undefined;
   return {
     ...spec,
-    // Where this label differs from the name, the copy selects no node.
-    nodeSelector: { matchLabels: { 'kubernetes.io/hostname': name } },
+    nodeSelector: { matchLabels: { [HOSTNAME]: hostname } },
     bgp: { ...spec.bgp, routers },
   };
 }
@@ -254,9 +313,9 @@ function rawOf({ asn, vrf = '', neighbors = [] }: Router): string {
   return [head, ...sections, 'exit', '!', ''].join('\n');
 }
 
-/** A neighbor gets the prefixes of its own address family only. */
+/** A neighbor with an address gets the prefixes of its own address family only. */
 function advertisedTo(neighbor: Neighbor, all: readonly string[]): Neighbor[] {
-  const family = familyOf(neighbor);
+  const family = neighbor.address ? familyOf(neighbor) : 'dual';
   const prefixes = all.filter((prefix) => family === 'dual' || familyOfPrefix(prefix) === family);
   if (prefixes.length === 0) return [];
   return [{ ...neighbor, toAdvertise: { allowed: { mode: 'filtered', prefixes } } }];

@@ -24,7 +24,7 @@ const path = `/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurati
  * FRRNodeStates of nodes without a Pod of frr-k8s.
  */
 export async function startWebhook(
-  ground: Ground,
+  ground: Pick<Ground, 'statuscleaner'>,
   plane: ControlPlane,
   namespace: string = FRR_NAMESPACE,
 ): Promise<Webhook> {

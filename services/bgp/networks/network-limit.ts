@@ -9,7 +9,7 @@ import { sharedLabelOf } from './route-advertisements.ts';
 const object = 'ClusterUserDefinedNetwork';
 
 /** A copy has a router for each network and one more. frr-k8s refuses a copy with more than 50. */
-const MAX_SHARED_NETWORKS: number = 49;
+export const MAX_SHARED_NETWORKS: number = 49;
 
 export const NO_ROOM: string =
   `frr-k8s takes at most ${MAX_SHARED_NETWORKS} networks in one RouteAdvertisements; ` +

@@ -5,6 +5,7 @@
  */
 import { MAX_RELOAD_MS, MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
+import { requestAsn } from '../networks/no-nat-sources.ts';
 import type { Draft } from './draft.ts';
 import type { Scene } from './scene.ts';
 
@@ -57,9 +58,10 @@ export function mayJoin(scene: Scene, node: string, draft: Draft): boolean {
   const serving = scene.drafts.filter((one) => one.nodes.has(node) || one.servedNodes.has(node));
   if (closures.includes(false) || serving.some(conflicts)) return false;
   if (scene.foreign.refuses(node, draft.spec)) return false;
-  if (scene.turnOf(node) !== undefined) return true;
+  const { neighbors, routers } = parseFrrSpec(draft.spec);
   // A move ends sessions without a turn, and its undo may bring other settings.
-  return parseFrrSpec(draft.spec).neighbors.every((neighbor) =>
-    state.hasReached(state.reports.endedMs(node, neighbor) + MAX_RELOAD_MS),
-  );
+  const haveEnded = (): boolean =>
+    neighbors.every((one) => state.hasReached(state.reports.endedMs(node, one) + MAX_RELOAD_MS));
+  if (scene.turnOf(node) === undefined && !haveEnded()) return false;
+  return requestAsn(state, node, routers[0]?.asn ?? 0);
 }

@@ -97,7 +97,7 @@ export async function openSluiceOnFrr(
     await knowsNodes(system, namespace);
     const served = [...system.watched].filter(([plural]) => !upstream || plural !== 'networks');
     await Promise.all(served.map(([, one]) => one.start()));
-    system.ovnk = openOvnk(plane, namespace);
+    system.ovnk = openOvnk(plane);
     const env = upstream && {
       SLUICE_FRR_NAMESPACE: namespace,
       SLUICE_CLUSTER_CIDRS: upstream.clusterCidrs,

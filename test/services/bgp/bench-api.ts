@@ -30,6 +30,7 @@ import { refusalOf } from './ovnk.ts';
 const managedKinds: readonly ManagedKind[] = [
   'Network',
   'FRRConfiguration',
+  'NoNatSource',
   'ClusterUserDefinedNetwork',
   'RouteAdvertisements',
 ];
@@ -73,7 +74,7 @@ function storeOf(cluster: BgpBench, collection: string, name: string, slot: Slot
 /** The webhook of frr-k8s. */
 function webhookOf(cluster: BgpBench, name: string): Review {
   return (collection, object) => {
-    if (collection !== kinds.FRRConfiguration.collection) return undefined;
+    if (!collection.endsWith('/frrconfigurations')) return undefined;
     const denial = refusalOf(cluster, name, JSON.stringify(object['spec']));
     if (denial === undefined) return undefined;
     cluster.denied.push(`${name}: ${denial}`);

@@ -11,6 +11,8 @@ import type {
 import type { Event, StoredEvent } from '../../../core/events/event.ts';
 import type { Node } from '../../../core/events/fact.ts';
 import type { ObjectDecided } from '../../../core/routing/facts.ts';
+import { NEWEST, type ReleaseName } from '../../../dev/emulators/built-in/releases.ts';
+import type { FrrConfiguration } from '../../../dev/emulators/frrk8s/objects.ts';
 import type { Session } from '../../../dev/emulators/frrk8s/rules.ts';
 import type { MissedLabels } from '../../../dev/emulators/ovnk/missed-labels.ts';
 import { routerAnnotations } from '../../../dev/emulators/ovnk/objects.ts';
@@ -25,7 +27,7 @@ import { checkReason } from './operator-reasons.ts';
 const allKinds = [
   ...['cudnbgpconfigs', 'cudnbgproutings', 'networks', 'frrconfigurations'],
   ...['clusteruserdefinednetworks', 'routeadvertisements', 'namespaces', 'frrpods'],
-  ...['bgpsessionstates', 'bgpcloudconfigurations', 'bgproutings'],
+  ...['bgpsessionstates', 'bgpcloudconfigurations', 'bgproutings', 'nonatsources'],
 ];
 
 export class BgpBench {
@@ -75,6 +77,9 @@ export class BgpBench {
   missedLabels: MissedLabels | undefined;
   /** Nodes that `ovnkube-node` has not annotated. */
   readonly bareNodes = new Set<string>();
+  release: ReleaseName = NEWEST;
+  /** The copies outside the namespace of frr-k8s, which the watcher does not read. */
+  unwatchedCopies: readonly FrrConfiguration[] = [];
   #uid = 0;
 
   get state(): State {

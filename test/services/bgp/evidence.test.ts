@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { HOSTNAME, ONLY_FAMILY, RESYNC } from '../../../core/annotations.ts';
 import type { StoredEvent } from '../../../core/events/event.ts';
+import { NEWEST } from '../../../dev/emulators/built-in/releases.ts';
 import { MissedLabels } from '../../../dev/emulators/ovnk/missed-labels.ts';
 import { CUDN, putNetwork, reference } from './networks.ts';
 import { BgpBench } from './bench.ts';
@@ -14,8 +15,9 @@ const [PROD, TEST, V6] = ['10.100.0.0/16', '10.101.0.0/16', 'fd00:100::/64'];
 const add = (cluster: BgpBench, name: string, ...subnets: string[]): Promise<number> =>
   cluster.namespace(name, name).routing(givenRouting(name, { subnets })).rest();
 
-async function advertising(letters = 'ab'): Promise<BgpBench> {
+async function advertising(letters = 'ab', release = NEWEST): Promise<BgpBench> {
   const cluster = await BgpBench.ready(letters);
+  cluster.release = release;
   await add(cluster, 'prod', PROD);
   assert.equal(cluster.routingState().phase, 'Ready');
   return cluster;
@@ -91,7 +93,7 @@ describe('a routing of which OVN-Kubernetes generates nothing', () => {
   });
 
   it('names a router node that its generated FRRConfiguration does not select', async () => {
-    const cluster = await advertising();
+    const cluster = await advertising('ab', '1.4');
     await cluster.label('worker-a', HOSTNAME, 'short').rest();
     await cluster.pass(60_000);
     assert.equal(cluster.routingState().phase, 'Degraded');
@@ -101,8 +103,26 @@ describe('a routing of which OVN-Kubernetes generates nothing', () => {
     assert.equal(cluster.routingState().phase, 'Ready');
   });
 
-  it('names a router node without annotations, which also holds up a deletion', async () => {
+  it('takes another hostname label for no fault from 1.5 on', async () => {
     const cluster = await advertising();
+    await cluster.label('worker-a', HOSTNAME, 'short').rest();
+    await cluster.pass(120_000);
+    assert.deepEqual(routesIn(cluster), { short: [PROD], 'worker-b': [PROD] });
+    assert.equal(cluster.routingState().phase, 'Ready');
+  });
+
+  it('quotes the condition Degraded, also beside a node without annotations', async () => {
+    const cluster = await advertising('abc');
+    cluster.bareNodes.add('new');
+    await cluster.addNode('new', 'a').label('worker-a', HOSTNAME, 'worker-b').rest();
+    await cluster.pass(60_000);
+    assert.deepEqual(routesIn(cluster), { new: [PROD], 'worker-c': [PROD] });
+    assert.equal(cluster.routingState().phase, 'Degraded');
+    assert.match(cluster.message(TYPE, 'prod'), /reports: node "worker-a": .*matches 2 nodes/);
+  });
+
+  it('names a router node without annotations, which also holds up a deletion', async () => {
+    const cluster = await advertising('ab', '1.4');
     cluster.bareNodes.add('new');
     await add(cluster.addNode('new', 'a'), 'test', TEST);
     await cluster.deleteRouting('prod').rest();
@@ -134,7 +154,8 @@ describe('a routing of which OVN-Kubernetes generates nothing', () => {
 
 describe('a withdrawal that OVN-Kubernetes misses', () => {
   async function missing(): Promise<BgpBench> {
-    const cluster = await advertising('a');
+    // From 1.5 on, the write that takes the network out of `cudn-bgp-no-nat` causes a pass.
+    const cluster = await advertising('a', '1.4');
     cluster.missedLabels = new MissedLabels();
     await add(cluster, 'test', TEST);
     return cluster;

@@ -1,6 +1,9 @@
 /** OVN-Kubernetes and frr-k8s in the pure simulation: their rules, applied to observed objects. */
+import assert from 'node:assert/strict';
+import { NODE_SUBNETS } from '../../../core/annotations.ts';
 import type { ManagedKind, ManagedObject, ObservedCondition } from '../../../core/events/bgp.ts';
 import { managedOf } from '../../../core/routing/managed-object.ts';
+import { isNoNatAdvertisements, NO_NAT_NAMESPACE } from '../../../core/routing/no-nat.ts';
 import {
   frrConfiguration,
   type FrrConfiguration,
@@ -12,6 +15,8 @@ import {
   type Session,
   sessionsOf,
 } from '../../../dev/emulators/frrk8s/rules.ts';
+import { nodesWithNat } from '../../../dev/emulators/ovnk/nat.ts';
+import { allocate } from '../../../dev/emulators/ovnk/node-subnets.ts';
 import {
   ADVERTISED_BY,
   type Condition,
@@ -26,6 +31,7 @@ import {
 import {
   advertise,
   type Advertised,
+  conditionsOf,
   selectedBy,
   serve,
 } from '../../../dev/emulators/ovnk/rules.ts';
@@ -49,7 +55,7 @@ const networksIn = (simulation: BgpBench): readonly Network[] =>
 
 const nodesIn = (simulation: BgpBench): readonly Node[] =>
   [...simulation.nodes.values()].map(({ name, uid, labels }) => {
-    const all = { ...labels, 'kubernetes.io/hostname': name };
+    const all = { 'kubernetes.io/hostname': name, ...labels };
     const annotations = simulation.bareNodes.has(name) ? {} : routerAnnotations('127.65.0.1');
     return { metadata: { name, uid, labels: all, annotations, resourceVersion: '' } };
   });
@@ -67,6 +73,38 @@ function configsIn(simulation: BgpBench): readonly FrrConfiguration[] {
   });
 }
 
+/** What OVN-Kubernetes and the webhook read. */
+function allConfigsIn(simulation: BgpBench): readonly FrrConfiguration[] {
+  const sources = allOf(simulation, 'NoNatSource').map((one) => {
+    const { metadata, spec } = kubeObject(one);
+    return frrConfiguration(one.name, spec as FrrSpec, {
+      ...metadata,
+      namespace: NO_NAT_NAMESPACE,
+    });
+  });
+  return [...configsIn(simulation), ...sources, ...simulation.unwatchedCopies];
+}
+
+/** The nodes on which the pods of a ClusterUserDefinedNetwork have NAT. */
+export function natIn(simulation: BgpBench, name: string): readonly string[] {
+  const network = networksIn(simulation).find(({ metadata }) => metadata.name === name);
+  assert.ok(network, `${name} exists`);
+  const all = nodesIn(simulation);
+  const subnets = allocate(all, networksIn(simulation));
+  const nodes = all.map(({ metadata }) => {
+    const annotations = { [NODE_SUBNETS]: JSON.stringify(subnets.get(metadata.name)) };
+    return { metadata: { ...metadata, annotations } };
+  });
+  const advertisements = allOf(simulation, 'RouteAdvertisements').map(
+    (one) => kubeObject(one) as RouteAdvertisements,
+  );
+  const { release } = simulation;
+  return nodesWithNat(
+    { nodes, advertisements, configs: allConfigsIn(simulation), release },
+    network,
+  );
+}
+
 function advertisementsIn(
   simulation: BgpBench,
   all: readonly Network[] = networksIn(simulation),
@@ -76,7 +114,12 @@ function advertisementsIn(
   const networks = all.filter(
     (one) => serve(one, all, namespaces, DUAL_STACK).namespaces.length > 0,
   );
-  const cluster = { networks, nodes, configs: configsIn(simulation) };
+  const cluster = {
+    networks,
+    nodes,
+    configs: allConfigsIn(simulation),
+    release: simulation.release,
+  };
   return allOf(simulation, 'RouteAdvertisements').flatMap((one) => {
     const result = advertise(kubeObject(one) as RouteAdvertisements, cluster);
     return result === undefined ? [] : [[one, result]];
@@ -85,8 +128,8 @@ function advertisementsIn(
 
 /** The networks that an accepted RouteAdvertisements selects. */
 export function advertised(simulation: BgpBench): string[] {
-  const accepted = advertisementsIn(simulation).filter(([, { condition }]) => {
-    return condition.status === 'True';
+  const accepted = advertisementsIn(simulation).filter(([{ name }, { condition }]) => {
+    return condition.status === 'True' && !isNoNatAdvertisements(name);
   });
   const networks = accepted.flatMap(([one]) =>
     selectedBy(kubeObject(one) as RouteAdvertisements, networksIn(simulation)),
@@ -99,19 +142,35 @@ export function updateOvnk(simulation: BgpBench): void {
   const networks = networksIn(simulation);
   const namespaces = namespacesIn(simulation);
   for (const network of allOf(simulation, 'ClusterUserDefinedNetwork'))
-    report(
-      simulation,
-      network,
+    report(simulation, network, [
       serve(kubeObject(network) as Network, networks, namespaces, DUAL_STACK).condition,
-    );
+    ]);
   const desired = new Map<string, FrrSpec>();
   /** A failed pass leaves the copies of its RouteAdvertisements. */
   const frozen = new Set(allOf(simulation, 'RouteAdvertisements').map(({ name }) => name));
-  for (const [one, { condition, generated }] of advertisementsIn(simulation, seenIn(simulation))) {
-    report(simulation, one, { ...condition, observedGeneration: one.generation });
-    if (generated !== undefined) frozen.delete(one.name);
-    for (const [key, spec] of generated ?? []) desired.set(key, spec);
+  const unwatched: FrrConfiguration[] = [];
+  for (const [one, result] of advertisementsIn(simulation, seenIn(simulation))) {
+    const conditions = conditionsOf(result, [], simulation.release);
+    const observedGeneration = one.generation;
+    report(
+      simulation,
+      one,
+      conditions.map((condition) => ({ ...condition, observedGeneration })),
+    );
+    if (result.generated !== undefined) frozen.delete(one.name);
+    for (const [key, spec] of result.generated ?? []) {
+      const [, source = ''] = key.split('/');
+      if (simulation.object('NoNatSource', source) === undefined) desired.set(key, spec);
+      else {
+        const [labels, annotations] = [{ [ADVERTISED_BY]: one.name }, { [ADVERTISED_BY]: key }];
+        unwatched.push(frrConfiguration(GENERATED + key, spec, { labels, annotations }));
+      }
+    }
   }
+  const kept = simulation.unwatchedCopies.filter(({ metadata }) =>
+    frozen.has(metadata.labels?.[ADVERTISED_BY] ?? ''),
+  );
+  simulation.unwatchedCopies = [...kept, ...unwatched];
   const nameOf = (key: string): string =>
     `${GENERATED}${key.replace('cudn-bgp-route-advertisements/', '').replaceAll('/', '-')}`;
   const names = new Set([...desired.keys()].map(nameOf));
@@ -125,7 +184,8 @@ export function updateOvnk(simulation: BgpBench): void {
     const known = simulation.object('FRRConfiguration', name);
     const metadata = { name, uid: '', resourceVersion: '', annotations: { [ADVERTISED_BY]: key } };
     const { annotations, advertised } = managedOf('FRRConfiguration', { metadata, spec });
-    const reported = { annotations, spec: '', ...(advertised && { advertised }) };
+    const labels = { [ADVERTISED_BY]: key.split('/')[0] ?? '' };
+    const reported = { labels, annotations, spec: '', ...(advertised && { advertised }) };
     const isSame = known && JSON.stringify(known.advertised) === JSON.stringify(advertised);
     generatedSpecs.set(isSame ? known : simulation.put('FRRConfiguration', name, reported), spec);
   }
@@ -139,7 +199,7 @@ function seenIn(simulation: BgpBench): readonly Network[] {
   );
   const cluster = {
     ...{ networks, advertisements, namespaces: namespacesIn(simulation) },
-    ...{ nodes: nodesIn(simulation), configs: configsIn(simulation) },
+    ...{ nodes: nodesIn(simulation), configs: allConfigsIn(simulation) },
   };
   return simulation.missedLabels?.seenIn(cluster).networks ?? networks;
 }
@@ -160,11 +220,11 @@ export function routesIn(simulation: BgpBench): Record<string, readonly string[]
   return routes;
 }
 
-function report(simulation: BgpBench, seen: ManagedObject, condition: Condition): void {
+function report(simulation: BgpBench, seen: ManagedObject, reported: readonly Condition[]): void {
   if (seen.conditions.some(({ reason }) => reason === 'Frozen')) return;
-  const conditions: readonly ObservedCondition[] = [
-    { observedGeneration: 0, ...condition, sinceMs: 1 },
-  ];
+  const conditions = reported.map(
+    (condition): ObservedCondition => ({ observedGeneration: 0, ...condition, sinceMs: 1 }),
+  );
   if (JSON.stringify(conditions) !== JSON.stringify(seen.conditions))
     simulation.put(seen.object, seen.name, { conditions });
 }
@@ -173,7 +233,7 @@ function report(simulation: BgpBench, seen: ManagedObject, condition: Condition)
 export function refusalOf(simulation: BgpBench, name: string, spec: string) {
   const nodes = nodesIn(simulation).map(({ metadata }) => [metadata.name, metadata.labels]);
   const candidate = frrConfiguration(name, JSON.parse(spec) as FrrSpec);
-  return judge(candidate, configsIn(simulation), Object.fromEntries(nodes)).refusal;
+  return judge(candidate, allConfigsIn(simulation), Object.fromEntries(nodes)).refusal;
 }
 
 /** The sessions of all nodes. One that refuses its configuration has those of its last reload. */

@@ -10,6 +10,7 @@ import type { Event } from '../../../core/events/event.ts';
 import { canonicalJson } from '../../../core/json.ts';
 import { INFRASTRUCTURES } from '../../../core/kinds.ts';
 import { calls, message, scene, seen, standing } from '../aws-sync/cluster.ts';
+import { NO_NAT_SHARED } from '../../../core/routing/no-nat.ts';
 import { BgpBench } from './bench.ts';
 import { givenConfig, givenRouting, neighbor } from './givens.ts';
 import { advertised, routesIn } from './ovnk.ts';
@@ -85,7 +86,9 @@ const withRoutings = (cluster: BgpBench): BgpBench =>
   );
 
 const uids = ({ objects }: BgpBench): readonly string[] =>
-  [...objects.values()].map(({ name, uid }) => `${name} ${uid}`);
+  [...objects.values()]
+    .filter(({ name }) => !name.startsWith(NO_NAT_SHARED))
+    .map(({ name, uid }) => `${name} ${uid}`);
 
 async function restAdvertising(cluster: BgpBench): Promise<void> {
   for (let round = 0; round < 10; round++) {
@@ -196,7 +199,8 @@ describe('the shared RouteAdvertisements, if Sluice has started before the conne
   it("is the connector's if ours was only decided, and follows a drain", async () => {
     const cluster = await withBoth(false);
     await switched(cluster);
-    assert.deepEqual([cluster.names('RouteAdvertisements'), nextHops(cluster)], [[THEIRS], 'abc']);
+    assert.deepEqual(cluster.names('RouteAdvertisements'), [THEIRS, NO_NAT_SHARED]);
+    assert.equal(nextHops(cluster), 'abc');
     assert.deepEqual(reasonsIn(cluster), []);
     await assertDrains(cluster);
   });
@@ -205,7 +209,11 @@ describe('the shared RouteAdvertisements, if Sluice has started before the conne
     const cluster = await withBoth(true);
     putNetwork(cluster, 'by-hand', layer3('10.160.0.0/16'), { [ADVERTISE]: 'true' });
     await switched(cluster);
-    assert.equal(cluster.names('RouteAdvertisements').length, 2);
+    assert.deepEqual(cluster.names('RouteAdvertisements'), [
+      THEIRS,
+      NO_NAT_SHARED,
+      'cudn-bgp-route-advertisements',
+    ]);
     assert.match(String(routesIn(cluster)['worker-a']), /10\.160\./);
     assert.deepEqual(reasonsIn(cluster), ['SecondAdvertisements']);
     await cluster.remove('RouteAdvertisements', THEIRS).rest();

@@ -97,7 +97,8 @@ describe('a changed session parameter', () => {
     for (let round = 0; round < 80; round++) {
       cluster.decide();
       await cluster.react();
-      seen.push(closed(cluster).length);
+      // A zone can have two closed objects: one with its old settings, and one with the new ones.
+      seen.push(new Set(closed(cluster).map((name) => name.split('.').at(-1))).size);
       cluster.nowMs += 10_000;
     }
     assert.ok(Math.max(...seen) === 1, `one at a time: ${seen.join(' ')}`);

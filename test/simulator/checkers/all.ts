@@ -25,6 +25,7 @@ import {
   onlyNews,
   replayed,
 } from './log.ts';
+import { noNatAtLast, rolloutsCauseNoNat, rolloutsCauseNoRefusal } from './nat.ts';
 import { neighborsKeepRoutes } from './neighbors.ts';
 import { otherClouds } from './other-clouds.ts';
 import { poolCheckers } from './pools.ts';
@@ -66,6 +67,7 @@ export const allCheckers = (): readonly Checker[] => [
   claims(),
   finalizer(),
   routed(),
+  noNatAtLast(),
   otherClouds(),
   lastSession(),
   leavesBuiltIn(),
@@ -99,6 +101,9 @@ const rolloutCheckers = (): readonly Checker[] => [
   readyHasPaths(),
   readyIsLoaded(),
   pathsKeepReady(),
+  rolloutsCauseNoNat(),
+  rolloutsCauseNoRefusal(),
+  noNatAtLast(),
   ...transientsEnd(),
   rolloutEnds(),
 ];
@@ -114,6 +119,7 @@ const restoreCheckers = (): readonly Checker[] => [
   labelsAsIntended(),
   routingOnlyOurs(),
   routed(),
+  noNatAtLast(),
   otherClouds(),
   restoredStay(),
 ];

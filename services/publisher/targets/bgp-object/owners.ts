@@ -23,7 +23,7 @@ export function ownerPreconditions(
     return noRouting((routing) => networkNameOf(routing) === name);
   if (verb !== 'delete') return [];
   // Where the facts show an owner, the deletion is part of an edit.
-  if (object === 'RouteAdvertisements')
+  if (object === 'RouteAdvertisements' || object === 'NoNatSource')
     return showsOwner(state, [EVERY_ROUTING]) ? [] : noRouting(() => true);
   return showsOwner(state, CONFIG_TITLES) ? [] : NO_CONFIG;
 }

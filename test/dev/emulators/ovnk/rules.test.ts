@@ -89,7 +89,8 @@ describe('OVN-Kubernetes with a RouteAdvertisements', () => {
     const router = { asn: 65001, neighbors: [{ ...neighbor, ...more }] };
     return [frrConfiguration('zone-a', { bgp: { routers: [router] } })];
   };
-  const nodes = [{ metadata: { ...meta('worker-1'), annotations: routerAnnotations('10.0.1.5') } }];
+  const worker = meta('worker-1', { 'kubernetes.io/hostname': 'worker-1' });
+  const nodes = [{ metadata: { ...worker, annotations: routerAnnotations('10.0.1.5') } }];
 
   it('generates an FRRConfiguration for each source and node, without foreign prefixes', () => {
     const networks = [network('prod'), network('six', '2001:db8::/64')];
@@ -129,9 +130,12 @@ describe('OVN-Kubernetes with a RouteAdvertisements', () => {
       assert.equal(advertise({ ...ra, spec }, cluster).condition.reason, 'ConfigurationError');
     });
 
-    it('refuses everything if a node has only an address of a family without a neighbor', () => {
-      const { condition } = advertise(ofDefault, clusterWith('2001:db8::9'));
-      assert.equal(condition.reason, 'ConfigurationError');
+    it('up to 1.4 refuses everything if a node has only an address without a neighbor', () => {
+      const cluster = clusterWith('2001:db8::9');
+      const old = advertise(ofDefault, { ...cluster, release: '1.4' });
+      assert.equal(old.condition.reason, 'ConfigurationError');
+      const { condition, faults } = advertise(ofDefault, cluster);
+      assert.deepEqual([condition.reason, faults?.length], ['Accepted', 1]);
     });
   });
 
@@ -165,8 +169,15 @@ describe('OVN-Kubernetes with a RouteAdvertisements', () => {
     assert.deepEqual([condition.reason, generated?.size], ['ConfigurationPending', 0]);
   });
 
-  it('keeps what it has generated when a source is invalid', () => {
-    const cluster = { networks: [network('prod')], nodes, configs: configs({ disableMP: false }) };
+  it('up to 1.4 keeps what it has generated when a source is invalid', () => {
+    const invalid = configs({ dualStackAddressFamily: true });
+    const cluster = {
+      networks: [network('prod')],
+      nodes,
+      configs: invalid,
+      release: '1.4',
+    } as const;
+    assert.equal(advertise(ra, { ...cluster, release: '1.5' }).generated?.size, 0);
     const { condition, generated } = advertise(ra, cluster);
     assert.deepEqual([condition.reason, generated], ['ConfigurationError', undefined]);
   });

@@ -1,0 +1,148 @@
+/** The commands name exactly the nodes on which the stand-in of OVN-Kubernetes 1.5 has NAT. */
+import assert from 'node:assert/strict';
+import { HOSTNAME, NO_NAT } from '../../core/annotations.ts';
+import { kinds } from '../../core/kinds.ts';
+import { NO_NAT_SHARED } from '../../core/routing/no-nat.ts';
+import { BgpBench } from '../services/bgp/bench.ts';
+import { givenRouting } from '../services/bgp/givens.ts';
+import { advertisementsSpec, layer3, putNetwork, reference } from '../services/bgp/networks.ts';
+import { natIn } from '../services/bgp/ovnk.ts';
+import { changeNode, MINUTE } from '../services/bgp/routed.ts';
+import { ask } from './direct/ask.ts';
+import { said } from './direct/hand-written.ts';
+import { drained, listOf, planned } from './router-answers.ts';
+import { logOf } from './stage.ts';
+
+const PROD = 'cluster-udn-prod';
+
+async function site() {
+  const cluster = await BgpBench.ready('abc');
+  cluster.addNode('plain', 'z').label('plain', 'bgp_router').namespace('app', 'prod');
+  await cluster.routing(givenRouting()).rest();
+  await cluster.pass(5 * MINUTE);
+  return cluster;
+}
+
+/** The publisher is stopped, so that it does not restore the object. */
+async function withoutCopies(cluster: BgpBench) {
+  cluster.publisherStopped = true;
+  await cluster.remove('RouteAdvertisements', NO_NAT_SHARED).rest();
+  return cluster;
+}
+
+const onLog = ({ log, nowMs }: BgpBench, line: string) =>
+  ask(line.split(' '), { log: logOf(log), nowMs });
+
+const namedIn = (text: string) =>
+  [
+    ...new Set(text.matchAll(/ on ([\w, -]+) have NAT/g).flatMap(([, all]) => all!.split(', '))),
+  ].toSorted();
+
+/** What `kubectl get -A` gives, without the FRRConfigurations outside the namespace of frr-k8s. */
+const dumpOf = (cluster: BgpBench) =>
+  (
+    ['Node', 'RouteAdvertisements', 'ClusterUserDefinedNetwork', 'FRRConfiguration'] as const
+  ).flatMap((kind) => {
+    const { apiVersion, collection, namespace } = kinds[kind];
+    return listOf(cluster, collection).map((one) => {
+      const metadata = { ...one.metadata, ...(namespace !== '' && { namespace }) };
+      return { ...one, apiVersion, kind, metadata };
+    });
+  });
+
+describe('where NAT remains', () => {
+  it('nothing is reported while all nodes have their copy', async () => {
+    const cluster = await site();
+    assert.deepEqual(namedIn((await onLog(cluster, 'status')).out), []);
+    assert.match((await onLog(cluster, 'why 10.100.0.7')).out, /keeps its own address/);
+    const { out } = await said(dumpOf(cluster), 'why 10.100.0.7');
+    assert.match(out, /keeps its own address/);
+    assert.doesNotMatch(out, /no-nat/);
+    assert.doesNotMatch((await drained(cluster, ['worker-a'])).warning, /NAT/);
+  });
+
+  it('status and why name a node without a copy, also in a dump', async () => {
+    const cluster = await withoutCopies(await site());
+    assert.deepEqual(natIn(cluster, PROD), ['plain']);
+    for (const line of ['status', 'why 10.100.0.7'])
+      for (const { code, out } of [await onLog(cluster, line), await said(dumpOf(cluster), line)]) {
+        assert.deepEqual([code, namedIn(out)], [1, ['plain']], out);
+        assert.doesNotMatch(out, /keeps its own address/);
+      }
+  });
+
+  it('they quote the fault of single nodes, and name no others', async () => {
+    const cluster = await site();
+    await cluster.addNode('twin', 'z').label('twin', HOSTNAME, 'plain').rest();
+    for (const { out } of [
+      await onLog(cluster, 'status'),
+      await said(dumpOf(cluster), 'why 10.100.0.7'),
+    ]) {
+      assert.deepEqual(namedIn(out), natIn(cluster, PROD));
+      assert.match(out, /matches 2 nodes/);
+    }
+  });
+
+  it('drain warns of a router that has opted out', async () => {
+    const cluster = await site();
+    await cluster.label('worker-a', NO_NAT, 'false').rest();
+    assert.deepEqual(namedIn((await onLog(cluster, 'status')).out), []);
+    const { warning } = await drained(cluster, ['worker-a']);
+    assert.match(warning, /pods of network cluster-udn-prod on worker-a have NAT/);
+    await changeNode(cluster, 'worker-a', { drainReason: 'annotation' }).rest();
+    assert.deepEqual(natIn(cluster, PROD), ['worker-a']);
+    assert.deepEqual(namedIn((await onLog(cluster, 'status')).out), ['worker-a']);
+  });
+
+  it('plan refuses a label that brings NAT, and passes the loss of a router label', async () => {
+    const cluster = await site();
+    const { code, out } = await onLog(cluster, `plan --label plain ${NO_NAT}=false`);
+    assert.deepEqual([code, namedIn(out)], [2, ['plain']]);
+    await cluster.addNode('second', 'a').rest();
+    await cluster.pass(5 * MINUTE);
+    assert.doesNotMatch(
+      (await planned(cluster, ['--unlabel', 'second', 'bgp_router'])).warning,
+      /NAT/,
+    );
+  });
+
+  it('they name each node of a Layer3 network that has a family without a neighbor', async () => {
+    const cluster = await site();
+    const subnets = [{ cidr: '10.150.0.0/16' }, { cidr: 'fd00:150::/48' }];
+    putNetwork(cluster, 'red', { topology: 'Layer3', layer3: { role: 'Primary', subnets } });
+    await cluster.routing(reference('red', 'red')).rest();
+    for (const line of ['status', 'why 10.150.0.7', 'why bgprouting/red']) {
+      const { code, out } = await onLog(cluster, line);
+      assert.deepEqual([code, namedIn(out)], [1, natIn(cluster, 'red')], out);
+      assert.doesNotMatch(out, /has no NAT/);
+    }
+  });
+
+  it('a Layer3 node that is no router keeps its reason, and is reported once', async () => {
+    const cluster = await site();
+    putNetwork(cluster, 'red', layer3('10.150.0.0/16'));
+    await cluster.routing(reference('red', 'red')).rest();
+    const { problems } = JSON.parse((await onLog(cluster, 'status -o json')).out);
+    const own = problems.filter(({ object }: { object: string }) => object === 'bgprouting/red');
+    assert.deepEqual(
+      own.map(({ reason }: { reason: string }) => reason),
+      ['NotRouterNodes'],
+    );
+    assert.deepEqual(namedIn(own[0].cause), natIn(cluster, 'red'));
+  });
+
+  it('status names the nodes of a Layer2 network that is advertised by hand', async () => {
+    const cluster = await site();
+    const network = { topology: 'Layer2', layer2: { role: 'Primary', subnets: ['10.150.0.0/16'] } };
+    putNetwork(cluster, 'own', network, { own: 'true' });
+    const spec = advertisementsSpec(
+      { own: 'true' },
+      { matchLabels: { 'sluice.dev/advertised': 'true' } },
+    );
+    cluster.put('RouteAdvertisements', 'own', { spec });
+    await cluster.rest();
+    const { out } = await onLog(cluster, 'status');
+    assert.deepEqual([namedIn(out), natIn(cluster, 'own')], [['plain'], ['plain']]);
+    assert.match(out, /networkRef/);
+  });
+});

@@ -1,0 +1,103 @@
+/** Sluice beside the cluster manager, judged by the rule with which each node chooses NAT. */
+import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
+import { nodes } from '../../dev/cluster/objects.ts';
+import { type KubeObject, Watched } from '../../dev/cluster/watched.ts';
+import { findTools } from '../../dev/controlplane/tools.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
+import { allFrrConfigurations, type FrrConfiguration } from '../../dev/emulators/frrk8s/objects.ts';
+import { nodesWithNat } from '../../dev/emulators/ovnk/nat.ts';
+import { type Node, routerAnnotations } from '../../dev/emulators/ovnk/objects.ts';
+import { applyFrrCrds } from '../../dev/labs/bgp/crds.ts';
+import { frrK8sSource } from '../../dev/labs/bgp/ground.ts';
+import { startWebhook, type Webhook } from '../../dev/labs/bgp/webhook.ts';
+import { openRoutingController } from '../../dev/ovnkube/choice.ts';
+import { OVNKUBE, testedRelease } from '../../dev/ovnkube/program.ts';
+
+export class NoNatSite {
+  readonly system: BgpSystem;
+  readonly configs: Watched<FrrConfiguration & KubeObject>;
+  readonly #nodes: Watched<Node>;
+  readonly #release = testedRelease();
+  #webhook: Webhook | undefined;
+
+  /** Beside the real cluster manager, the webhook of frr-k8s is the real one too. */
+  static async open(): Promise<NoNatSite> {
+    const site = new NoNatSite(await openBgpSystem({ ovnk: openRoutingController }));
+    try {
+      await Promise.all([site.configs.start(), site.#nodes.start()]);
+      if (OVNKUBE !== '') await site.#useRealWebhook();
+      return site;
+    } catch (error) {
+      await site.stop();
+      throw error;
+    }
+  }
+
+  private constructor(system: BgpSystem) {
+    this.system = system;
+    this.configs = new Watched(system.plane, allFrrConfigurations);
+    this.#nodes = new Watched(system.plane, nodes);
+  }
+
+  async #useRealWebhook(): Promise<void> {
+    const { api, plane } = this.system;
+    await applyFrrCrds(api, await frrK8sSource(), 'released');
+    await this.system.webhook?.down();
+    const statuscleaner = (await findTools(['statuscleaner'])).get('statuscleaner') ?? '';
+    this.#webhook = await startWebhook({ statuscleaner }, plane);
+  }
+
+  /** A node that is no router. */
+  async addNode(name: string, labels: object = {}): Promise<void> {
+    await this.system.api.apply({
+      apiVersion: 'v1',
+      kind: 'Node',
+      metadata: {
+        name,
+        labels: { 'kubernetes.io/hostname': name, ...labels },
+        annotations: routerAnnotations('127.65.1.1'),
+      },
+      status: { conditions: [{ type: 'Ready', status: 'True' }] },
+    });
+    await eventually(`${name} is seen`, () => this.#nodes.objects.has(name));
+  }
+
+  /** The nodes on which the pods of a routing's network have NAT. */
+  nat(network: string): readonly string[] {
+    const { system } = this;
+    const world = {
+      nodes: [...this.#nodes.objects.values()],
+      advertisements: [...(system.watched.get('routeadvertisements')?.objects.values() ?? [])],
+      configs: [...this.configs.objects.values()],
+      release: this.#release,
+    };
+    return nodesWithNat(world, system.get('clusteruserdefinednetworks', `cluster-udn-${network}`));
+  }
+
+  async untilNat(network: string, ...expected: string[]): Promise<void> {
+    const detail = (): string => `: ${this.nat(network).join()}${this.system.snapshot()}`;
+    await eventually(
+      `the nodes with NAT are [${expected.join()}]`,
+      { detail },
+      () => this.nat(network).join() === expected.join(),
+    );
+  }
+
+  /** The nodes that had NAT after any write of an FRRConfiguration during the step. */
+  async natDuring(network: string, step: () => Promise<unknown>): Promise<readonly string[]> {
+    const seen = new Set<string>();
+    let isOver = false;
+    this.configs.onChange(() => {
+      if (!isOver) for (const node of this.nat(network)) seen.add(node);
+    });
+    await step().finally(() => (isOver = true));
+    return [...seen].toSorted();
+  }
+
+  async stop(): Promise<void> {
+    this.configs.stop();
+    this.#nodes.stop();
+    await this.#webhook?.stop();
+    await this.system.stop();
+  }
+}

@@ -1,0 +1,64 @@
+/** The pods of a routed Layer2 network keep their address, by the rule of the stand-in's nodes. */
+import { ADVERTISEMENTS, NODES, ROUTINGS } from '../../../core/kinds.ts';
+import { ADVERTISED_BY, type Network } from '../../../dev/emulators/ovnk/objects.ts';
+import type { Checker } from '../checker.ts';
+import { cudnOf, isLive, metaOf, networkOf, specOf, statusOf } from '../routing/truth.ts';
+import type { Simulation } from '../simulation.ts';
+
+function nodesWithNat(state: Simulation, network: string): readonly string[] {
+  const cudn = cudnOf(state, network);
+  if (!isLive(cudn)) return [];
+  return state.external?.ovnk.nodesWithNat(cudn as unknown as Network) ?? [];
+}
+
+/** A network without a namespace has no pods, and is not advertised. */
+const hasNamespaces = (routing: object): boolean =>
+  !JSON.stringify(routing).includes('NamespaceNotReady');
+
+function natOfReadyRoutings(state: Simulation): readonly string[] {
+  return state.server
+    .list(ROUTINGS)
+    .filter((one) => isLive(one) && statusOf(one).phase === 'Ready' && hasNamespaces(one))
+    .flatMap((one) =>
+      nodesWithNat(state, networkOf(one)).map(
+        (node) => `pods on ${node} have NAT, but ${one.metadata.name} is Ready`,
+      ),
+    );
+}
+
+export const noNatAtLast = (): Checker => ({
+  name: 'eventually-no-nat',
+  eventually: natOfReadyRoutings,
+  finally: natOfReadyRoutings,
+});
+
+/** Only a router that changes its local ASN may have NAT for a moment (ADR 86). */
+export function rolloutsCauseNoNat(): Checker {
+  const name = 'anytime-no-nat';
+  const asns = new Set<number>();
+  return {
+    name,
+    onChange: (state, { collection, type, object }) => {
+      if (!collection.endsWith('/frrconfigurations')) return;
+      asns.add(specOf(object).bgp?.routers?.[0]?.asn);
+      const node = metaOf(object).annotations?.[ADVERTISED_BY]?.split('/')[2];
+      if (type !== 'DELETED' || node === undefined) return;
+      const labels = metaOf(state.server.get(NODES, node)).labels;
+      if (labels === undefined || (asns.size > 1 && labels.bgp_router === 'true')) return;
+      if (nodesWithNat(state, 'blue').includes(node)) state.fail(name, `${node} has got NAT`);
+    },
+  };
+}
+
+/** From 1.5 on, a refusal costs a RouteAdvertisements all its copies. */
+export function rolloutsCauseNoRefusal(): Checker {
+  const name = 'anytime-stays-accepted';
+  return {
+    name,
+    onChange: (state, { collection, before, object }) => {
+      if (collection !== ADVERTISEMENTS || statusOf(before).status !== 'Accepted') return;
+      const { status } = statusOf(object);
+      if (status !== 'Accepted') state.fail(name, `${object.metadata.name} is ${status}`);
+    },
+  };
+}
