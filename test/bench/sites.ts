@@ -4,6 +4,7 @@ import { type Cause, causes } from '../simulator/sites/causes.ts';
 import { type Difference, EQUAL_MS, mainCauseOf } from '../simulator/sites/compare.ts';
 import { classes, classOf, sitesOf, SLUICE_CUT_OFF } from '../simulator/sites/histories.ts';
 import { onThreads } from '../simulator/threads.ts';
+import { POOL_SEED_OFFSET } from '../simulator/twins/pools.ts';
 import { range } from './measure.ts';
 import type { Row } from './row.ts';
 
@@ -14,7 +15,13 @@ interface Result extends Difference {
 }
 
 export async function benchSites(): Promise<readonly Row[]> {
-  const seeds = range(HISTORIES_PER_CLASS * classes.length).map((at) => FIRST_SITES_SEED + at);
+  const older = await rowsFrom(FIRST_SITES_SEED);
+  const pooled = await rowsFrom(FIRST_SITES_SEED + POOL_SEED_OFFSET);
+  return [...older, ...pooled.map((row) => ({ ...row, name: `1.5 with node pools, ${row.name}` }))];
+}
+
+async function rowsFrom(firstSeed: number): Promise<readonly Row[]> {
+  const seeds = range(HISTORIES_PER_CLASS * classes.length).map((at) => firstSeed + at);
   const all = await resultsOf(seeds.map((seed) => sitesOf(seed)));
   const worse = all.filter(isWorse);
   const rows: Row[] = [

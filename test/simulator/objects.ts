@@ -4,6 +4,7 @@ import type { Draw } from './draw.ts';
 
 export const ASSIGNABLE = 'k8s.ovn.org/egress-assignable';
 export const MARK = 'k8s.ovn.org/egressip-mark';
+export const AVOID = 'sluice.dev/avoid';
 export const SELECTOR = 'sluice.dev/egress-node-selector';
 export const RECORD = 'sluice.dev/removed-egress-assignable';
 export const OWNER = 'k8s.ovn.org/egressip-owner-ref';

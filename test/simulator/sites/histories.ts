@@ -3,6 +3,7 @@ import { type Draw, draw } from '../draw.ts';
 import type { Plan } from '../plan.ts';
 import { apiTroubles, type Fault, type TwinFault } from '../twins/faults.ts';
 import { type Layout, type Machine, namesOf } from '../twins/layout.ts';
+import { hasNodePools, withNodePools } from '../twins/pools.ts';
 import { CALM_MS, twinPlan } from '../twins/scenario.ts';
 import { layoutOf, shuffled } from './layouts.ts';
 
@@ -176,7 +177,8 @@ export function sitesOf(seed: number, way: Layout['way'] = 'assist'): Plan {
   if (history.random.chance(TROUBLED_SHARE)) history.troubleApiServer();
   const { cloudCallMs: _, ...bareMetal } = history.layout;
   // Sluice refuses pools on a cloud.
-  const layout = way === 'pools' ? bareMetal : history.layout;
+  const plain = way === 'pools' ? bareMetal : history.layout;
+  const layout = hasNodePools(seed) ? withNodePools(plain, seed) : plain;
   return sitesPlan(seed, { ...layout, way }, history.faults);
 }
 

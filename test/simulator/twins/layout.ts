@@ -1,6 +1,6 @@
 /** The cluster of a pair of twins: its nodes, its EgressIPs, and who runs where. */
 import type { JsonObject } from '../../../core/json.ts';
-import { ASSIGNABLE } from '../objects.ts';
+import { ASSIGNABLE, AVOID, egressIPSpec } from '../objects.ts';
 
 /** A node without a role is a worker that hosts no egress IP. */
 export type Role = 'egress' | 'control' | 'windows';
@@ -12,6 +12,10 @@ export interface Machine {
   readonly site: number;
   readonly roles: readonly Role[];
   readonly hasSecondary?: boolean;
+  /** This is the node pool of an egress node. */
+  readonly pool?: string;
+  /** It lacks the egress label. */
+  readonly isOnlyInPool?: boolean;
 }
 
 export interface Layout {
@@ -25,6 +29,11 @@ export interface Layout {
   readonly managerNode: string;
   /** These are the addresses of each EgressIP. */
   readonly egressIPs: readonly (readonly string[])[];
+  /**
+   * With these, OVN-Kubernetes is 1.5, and otherwise 1.3. They are the pool of each EgressIP;
+   * undefined = it has the default selector.
+   */
+  readonly pools?: readonly (string | undefined)[];
   /** They are created when the manager knows all nodes. At its start, the first node gets most. */
   readonly isBalanced?: boolean;
   /** Each call of the cloud takes this long; absent = there is no cloud. */
@@ -47,11 +56,21 @@ export const addressIn = (subnet: number, host: number, family: 4 | 6 = 4): stri
 export const namesOf = (machines: readonly Machine[], role: Role): readonly string[] =>
   machines.filter(({ roles }) => roles.includes(role)).map(({ name }) => name);
 
-export const labelsOf = ({ roles }: Machine): JsonObject => ({
+export const labelsOf = ({ roles, pool, isOnlyInPool }: Machine): JsonObject => ({
   'kubernetes.io/os': roles.includes('windows') ? 'windows' : 'linux',
-  ...(roles.includes('egress') && { [ASSIGNABLE]: '' }),
+  ...(roles.includes('egress') && !isOnlyInPool && { [ASSIGNABLE]: '' }),
+  ...(pool !== undefined && { pool }),
   ...(roles.includes('control') && { 'node-role.kubernetes.io/control-plane': '' }),
 });
+
+/** The selector of a pool has the line that the manual asks for. */
+export function specOf({ egressIPs, pools }: Layout, index: number): JsonObject {
+  const spec = egressIPSpec(egressIPs[index] ?? [], 'default');
+  const pool = pools?.[index];
+  if (pool === undefined) return spec;
+  const matchExpressions = [{ key: AVOID, operator: 'DoesNotExist' }];
+  return { ...spec, egressNodeSelector: { matchLabels: { pool }, matchExpressions } };
+}
 
 /** A node has these once it has joined. `ovnkube-node` does not run on Windows. */
 export function annotationsOf(layout: Layout, machine: Machine): JsonObject {

@@ -3,7 +3,7 @@ import { property, textOf } from '../../../core/json.ts';
 import { CLOUD_PRIVATE_IP_CONFIGS, EGRESSIPS, NODES } from '../../../core/kinds.ts';
 import type { KubeObject } from '../../../core/ports.ts';
 import type { Checker } from '../checker.ts';
-import { ASSIGNABLE, egressIPSpec } from '../objects.ts';
+import { ASSIGNABLE, AVOID } from '../objects.ts';
 import type { Plan } from '../plan.ts';
 import { PoolsAdmission } from '../pools-admission.ts';
 import { BEGINNING_MS, Simulation } from '../simulation.ts';
@@ -11,7 +11,7 @@ import { type Item, readEgressIP, readNode } from '../truth.ts';
 import { Fabric } from './fabric.ts';
 import type { Fault } from './faults.ts';
 import { Kubernetes, TICK_MS } from './kubernetes.ts';
-import { type Layout, namesOf } from './layout.ts';
+import { type Layout, namesOf, specOf } from './layout.ts';
 import { CALM_MS } from './scenario.ts';
 
 /** One twin at one moment. */
@@ -23,6 +23,7 @@ export interface Sample {
   readonly destinations: ReadonlyMap<string, readonly string[]>;
   /** These egress nodes forward no traffic. */
   readonly broken: readonly string[];
+  /** These have lost the egress label, or have got the label that closes a pool's node. */
   readonly unlabelled: readonly string[];
   readonly notReady: readonly string[];
   readonly isManagerRunning: boolean;
@@ -44,7 +45,7 @@ export interface Run {
   readonly samples: readonly Sample[];
   /** By EgressIP, these are all versions of its status. */
   readonly statuses: ReadonlyMap<string, readonly Status[]>;
-  /** These nodes have lost their label, however briefly. */
+  /** These nodes have become unlabelled in that sense, however briefly. */
   readonly removals: readonly Removal[];
 }
 
@@ -62,7 +63,7 @@ export async function play(
 ): Promise<Run> {
   const statuses = new Map<string, Status[]>();
   const removals: Removal[] = [];
-  const state = new Simulation(plan, [...checkers, recorderOf(statuses, removals)], print);
+  const state = new Simulation(plan, [...checkers, recorderOf(layout, statuses, removals)], print);
   const { server, ports, cloud } = state;
   const fabric = new Fabric(layout, faults);
   const kubernetes = new Kubernetes(state, fabric, layout, hasSluice);
@@ -73,8 +74,8 @@ export async function play(
   if (hasSluice && layout.way === 'pools')
     server.pools = new PoolsAdmission(false, (what) => state.sometimes(what));
   const create = (): void => {
-    for (const [index, addresses] of layout.egressIPs.entries())
-      server.set(EGRESSIPS, `e${index + 1}`, { spec: egressIPSpec(addresses, 'default') });
+    for (const index of layout.egressIPs.keys())
+      server.set(EGRESSIPS, `e${index + 1}`, { spec: specOf(layout, index) });
   };
   state.prepare(() => {
     if (layout.isBalanced) state.scheduler.after(CALM_MS / 2, undefined, 'EgressIPs', create);
@@ -83,12 +84,12 @@ export async function play(
   for (const fault of faults) schedule(state, fault, kubernetes);
   const egressNodes = namesOf(layout.machines, 'egress');
   const samples: Sample[] = [];
-  let objects = readObjects(state, egressNodes);
+  let objects = readObjects(state, layout);
   for (let atMs = 0; atMs < plan.chaosMs && state.failure === undefined; atMs += TICK_MS) {
     // The first addresses are in place before the cloud becomes slow.
     if (atMs === CALM_MS) cloud.behavior = { ...cloud.behavior, delayMs: layout.cloudCallMs ?? 0 };
     kubernetes.tick();
-    if (objects.version !== server.version) objects = readObjects(state, egressNodes);
+    if (objects.version !== server.version) objects = readObjects(state, layout);
     const { isManagerRunning, isSluiceRunning } = kubernetes;
     const broken = egressNodes.filter((node) => !fabric.forwards(node, atMs));
     samples.push({ atMs, ...objects, broken, isManagerRunning, isSluiceRunning });
@@ -97,10 +98,18 @@ export async function play(
   return { state, samples, statuses, removals };
 }
 
-const hasLabel = (node: KubeObject | undefined): boolean =>
-  property(node?.metadata, 'labels', ASSIGNABLE) !== undefined;
+function isUnlabelled({ machines }: Layout, { metadata }: KubeObject): boolean {
+  const machine = machines.find(({ name }) => name === metadata.name);
+  if (machine?.roles.includes('egress') !== true) return false;
+  const has = (label: string): boolean => property(metadata, 'labels', label) !== undefined;
+  return has(AVOID) || (!machine.isOnlyInPool && !has(ASSIGNABLE));
+}
 
-const recorderOf = (statuses: Map<string, Status[]>, removals: Removal[]): Checker => ({
+const recorderOf = (
+  layout: Layout,
+  statuses: Map<string, Status[]>,
+  removals: Removal[],
+): Checker => ({
   name: 'recorder',
   onChange: ({ scheduler }, { collection, before, object }) => {
     const { name } = object.metadata;
@@ -110,7 +119,8 @@ const recorderOf = (statuses: Map<string, Status[]>, removals: Removal[]): Check
         ...(statuses.get(name) ?? []),
         { atMs, items: readEgressIP(object).items },
       ]);
-    if (collection === NODES && hasLabel(before) && !hasLabel(object))
+    if (collection !== NODES || before === undefined) return;
+    if (!isUnlabelled(layout, before) && isUnlabelled(layout, object))
       removals.push({ atMs, node: name });
   },
 });
@@ -125,7 +135,9 @@ function schedule(state: Simulation, fault: Fault, kubernetes: Kubernetes): void
     state.scheduler.after(fault.toMs, undefined, 'fault ends', () => kubernetes.tick());
 }
 
-function readObjects({ server }: Simulation, egressNodes: readonly string[]) {
+function readObjects({ server }: Simulation, layout: Layout) {
+  const egressNodes = namesOf(layout.machines, 'egress');
+  const unlabelled = server.list(NODES).filter((node) => isUnlabelled(layout, node));
   const nodes = server
     .list(NODES)
     .map((one) => readNode(one, false))
@@ -137,7 +149,7 @@ function readObjects({ server }: Simulation, egressNodes: readonly string[]) {
     version: server.version,
     destinations: new Map(egressIPs.map((one) => [one.name, one.wanted.map(destinationOf)])),
     hosts: new Map(egressIPs.map(({ name, items }) => [name, items.map(({ node }) => node)])),
-    unlabelled: nodes.filter(({ labels }) => !(ASSIGNABLE in labels)).map(({ name }) => name),
+    unlabelled: unlabelled.map(({ metadata }) => metadata.name),
     notReady: nodes.filter(({ ready }) => !ready).map(({ name }) => name),
   };
 }
