@@ -4,6 +4,7 @@ import { BGP_MANAGER, MANAGED_BY, ROUTE_ADVERTISEMENTS } from '../../../core/ann
 import { listOf, property, textOf } from '../../../core/json.ts';
 import { labelSelectorOf } from '../../../core/kube-object.ts';
 import type { KubeObject } from '../../../core/ports.ts';
+import { isNoNatObject } from '../../../core/routing/no-nat.ts';
 import { compile } from '../../../core/selector.ts';
 import { frrPodOf } from '../../../services/watcher/objects/project-bgp.ts';
 import { type Cluster, labelsOf, nameOf } from './cluster.ts';
@@ -17,8 +18,11 @@ export interface Router {
   readonly neighbors: readonly string[];
 }
 
-export const frrConfigurations = (cluster: Cluster): Promise<readonly KubeObject[]> =>
-  cluster.list(`${FRR}/frrconfigurations`);
+/** FRR never loads the objects that keep NAT off, so they say nothing about a router. */
+export async function frrConfigurations(cluster: Cluster): Promise<readonly KubeObject[]> {
+  const all = await cluster.list(`${FRR}/frrconfigurations`);
+  return all.filter((one) => !isNoNatObject(one));
+}
 
 const namespaceOf = (object: KubeObject | undefined): string =>
   textOf(property(object, 'metadata', 'namespace'));

@@ -164,7 +164,8 @@ for (const [way, open] of [
       await cluster.until('it selects the pods', () =>
         JSON.stringify(egressIP()?.spec).includes('cart'),
       );
-      assert.equal(egressIP()?.metadata.annotations?.[EGRESS_NODE_SELECTOR], 'pool=dmz');
+      const selector = cluster instanceof Site ? '!sluice.dev/avoid,pool=dmz' : 'pool=dmz';
+      assert.equal(egressIP()?.metadata.annotations?.[EGRESS_NODE_SELECTOR], selector);
       await installation.assertRest();
     });
 
