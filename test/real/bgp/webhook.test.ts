@@ -65,7 +65,13 @@ describeRealBgp('the real webhook of frr-k8s', function (ground) {
     await plane?.stop();
   });
 
-  for (const each of table)
+  for (const each of table.filter((one) => one.isAdmittedToday))
+    it(`admits what our double refuses as older releases do: ${each.name}`, () => {
+      const admitted: Case = { ...each, expected: { status: 201 } };
+      return check(plane, admitted, { settled: () => settled(each), emptied });
+    });
+
+  for (const each of table.filter((one) => !one.isAdmittedToday))
     it(`answers as our double does to: ${each.name}`, () =>
       check(plane, each, { settled: () => settled(each), emptied }));
 

@@ -34,6 +34,8 @@ export interface Case {
   readonly existing: readonly FrrConfiguration[];
   readonly candidate: FrrConfiguration;
   readonly expected: Expected;
+  /** The double refuses it as releases before 0.0.23 do, because Sluice must suit those too. */
+  readonly isAdmittedToday?: true;
 }
 
 const nodes = { 'worker-1': { zone: 'a' }, 'worker-2': { zone: 'b' } };
@@ -262,18 +264,24 @@ const twoObjects: readonly Case[] = [
     changed({ asn: 64513 }),
     denied('multiple asns specified for 10.0.1.47'),
   ),
-  beside(
-    'BFD for a neighbor that another object has without',
-    plain,
-    withBfd([profile]),
-    denied('multiple bfd profiles specified for 10.0.1.47'),
-  ),
-  beside(
-    'no BFD for a neighbor that another object has with it',
-    withBfd([profile]),
-    plain,
-    denied('multiple bfd profiles specified for 10.0.1.47'),
-  ),
+  {
+    ...beside(
+      'BFD for a neighbor that another object has without',
+      plain,
+      withBfd([profile]),
+      denied('multiple bfd profiles specified for 10.0.1.47'),
+    ),
+    isAdmittedToday: true,
+  },
+  {
+    ...beside(
+      'no BFD for a neighbor that another object has with it',
+      withBfd([profile]),
+      plain,
+      denied('multiple bfd profiles specified for 10.0.1.47'),
+    ),
+    isAdmittedToday: true,
+  },
   beside(
     'another BFD profile for a neighbor',
     withBfd([profile]),
