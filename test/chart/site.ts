@@ -151,7 +151,7 @@ export async function openSite(folder: string, options: ControlPlaneOptions = {}
   const [installed] = await Promise.all([openInstalled(options), bundle(folder)]);
   const ipConfig = [{ interface: 'eni-0', ifaddr: { ipv4: '10.0.0.0/16' }, capacity: {} }];
   const annotations = { 'cloud.network.openshift.io/egress-ipconfig': JSON.stringify(ipConfig) };
-  const labels = { [assignable]: '' };
+  const labels = { [assignable]: '', 'kubernetes.io/hostname': 'worker-1' };
   await installed.plane.api.apply(nodeObject('worker-1', 1, { labels, annotations }));
   return new Site(installed, folder);
 }
