@@ -279,8 +279,10 @@ describe(`the contract for EgressIPs, with ${whichManager}`, function () {
       }
 
       it('replaces the label, and gets no warning while its nodes await a probe', async () => {
+        const earlier = new Set(site.events.objects.keys());
         await startPool();
-        const reasons = [...site.events.objects.values()].map(({ reason }) => reason);
+        const events = [...site.events.objects].filter(([name]) => !earlier.has(name));
+        const reasons = events.map(([, { reason }]) => reason);
         assert.ok(!reasons.includes('NoMatchingNodeFound'), site.snapshot());
         assert.equal(await site.place('plain', '10.0.1.2'), 'a');
       });

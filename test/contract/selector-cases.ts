@@ -114,7 +114,7 @@ export const selectorCases: Readonly<Record<string, (stage: Stage) => Promise<vo
     await stage.request('omitted', ONE);
     await stage.request('empty', TWO, {});
     await stage.expect({ omitted: '', empty: 'plain' });
-    await addNodes(stage, { labelled: { [EGRESS_ASSIGNABLE]: 'any value' } });
+    await addNodes(stage, { labelled: { [EGRESS_ASSIGNABLE]: 'any-value' } });
     await stage.expect({ omitted: 'labelled', empty: 'plain' });
     await stage.request('empty', TWO);
     await stage.expect({ empty: 'labelled' });
