@@ -1,4 +1,5 @@
-# A network of pods that several namespaces share, as OVN-Kubernetes serves it.
+# A network of pods that several namespaces share, as OVN-Kubernetes 1.5 serves it.
+# Older releases lack some fields that Sluice never writes. No release gives a field a default.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -29,6 +30,7 @@ spec:
               type: object
               required: [namespaceSelector, network]
               properties:
+                uplinks: { type: array, items: { type: string } }
                 namespaceSelector:
                   type: object
                   x-kubernetes-map-type: atomic
@@ -59,6 +61,20 @@ spec:
                       rule: "has(self.layer3) == (self.topology == 'Layer3')"
                   properties:
                     topology: { type: string, enum: [Layer2, Layer3] }
+                    transport: { type: string, enum: [NoOverlay, EVPN] }
+                    noOverlay:
+                      type: object
+                      properties:
+                        outboundSNAT: { type: string, enum: [Enabled, Disabled] }
+                        routing: { type: string, enum: [Managed, Unmanaged] }
+                    evpn:
+                      type: object
+                      properties:
+                        vtep: { type: string }
+                        ipVRF: &vrf
+                          type: object
+                          properties: { vni: { type: integer }, routeTarget: { type: string } }
+                        macVRF: *vrf
                     layer2:
                       type: object
                       required: [role]
@@ -112,6 +128,13 @@ spec:
                             # Kubernetes 1.30 has no isCIDR.
                             format: cidr
                         joinSubnets: *subnets
+                        defaultGatewayIPs: &texts { type: array, items: { type: string } }
+                        infrastructureSubnets: *texts
+                        reservedSubnets: *texts
+                        macSecurity:
+                          type: object
+                          required: [mode]
+                          properties: { mode: { type: string, enum: [Enabled, Disabled] } }
                     layer3:
                       type: object
                       required: [role, subnets]
@@ -135,6 +158,7 @@ spec:
             status:
               type: object
               properties:
+                vrfName: { type: string }
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
