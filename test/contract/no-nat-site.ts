@@ -4,9 +4,13 @@ import { nodes } from '../../dev/cluster/objects.ts';
 import { type KubeObject, Watched } from '../../dev/cluster/watched.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
-import { allFrrConfigurations, type FrrConfiguration } from '../../dev/emulators/frrk8s/objects.ts';
+import {
+  allFrrConfigurations,
+  FRR_NAMESPACE,
+  type FrrConfiguration,
+} from '../../dev/emulators/frrk8s/objects.ts';
 import { nodesWithNat } from '../../dev/emulators/ovnk/nat.ts';
-import { type Node, routerAnnotations } from '../../dev/emulators/ovnk/objects.ts';
+import { ADVERTISED_BY, type Node, routerAnnotations } from '../../dev/emulators/ovnk/objects.ts';
 import { applyFrrCrds } from '../../dev/labs/bgp/crds.ts';
 import { frrK8sSource } from '../../dev/labs/bgp/ground.ts';
 import { startWebhook, type Webhook } from '../../dev/labs/bgp/webhook.ts';
@@ -72,6 +76,16 @@ export class NoNatSite {
       release: this.#release,
     };
     return nodesWithNat(world, system.get('clusteruserdefinednetworks', `cluster-udn-${network}`));
+  }
+
+  /** The nodes with a copy that FRR loads, and whose spec has this text. */
+  advertisers(text = ''): string {
+    return [...this.configs.objects.values()]
+      .filter(({ metadata }) => metadata.namespace === FRR_NAMESPACE)
+      .filter(({ spec }) => JSON.stringify(spec).includes(text))
+      .flatMap(({ metadata }) => metadata.annotations?.[ADVERTISED_BY]?.split('/')[2] ?? [])
+      .toSorted()
+      .join();
   }
 
   async untilNat(network: string, ...expected: string[]): Promise<void> {

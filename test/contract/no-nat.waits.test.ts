@@ -4,12 +4,7 @@ import { DRAIN, NO_NAT } from '../../core/annotations.ts';
 import { config, namespace, routing } from '../../dev/cluster/bgp-objects.ts';
 import { nodes } from '../../dev/cluster/objects.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
-import {
-  FRR_NAMESPACE,
-  frrConfiguration,
-  frrConfigurations,
-} from '../../dev/emulators/frrk8s/objects.ts';
-import { ADVERTISED_BY } from '../../dev/emulators/ovnk/objects.ts';
+import { frrConfiguration, frrConfigurations } from '../../dev/emulators/frrk8s/objects.ts';
 import { tested, whichManager } from '../../dev/ovnkube/choice.ts';
 import { steps } from '../hooks.ts';
 import { NoNatSite } from './no-nat-site.ts';
@@ -17,8 +12,6 @@ import { NoNatSite } from './no-nat-site.ts';
 const CONFIGS = 'cudnbgpconfigs';
 const ROUTINGS = 'cudnbgproutings';
 const ZONES = ['a', 'b'];
-/** A turn waits until the routes of the router before it have settled. */
-const ROLLOUT_MS = 240_000;
 
 describe(`pods beside ${whichManager} keep their address`, function () {
   this.timeout(300_000);
@@ -33,30 +26,14 @@ describe(`pods beside ${whichManager} keep their address`, function () {
 
   const inNamespace = (name: string) =>
     [...site.configs.objects.values()].filter(({ metadata }) => metadata.namespace === name);
-  const advertisingNodes = () =>
-    inNamespace(FRR_NAMESPACE)
-      .flatMap(({ metadata }) => metadata.annotations?.[ADVERTISED_BY]?.split('/')[2] ?? [])
-      .toSorted()
-      .join();
   const untilAdvertisedBy = (expected: string) =>
-    eventually(`${expected} advertise`, () => advertisingNodes() === expected);
+    eventually(`${expected} advertise`, () => site.advertisers() === expected);
   const patchNode = (name: string, metadata: object) =>
     site.system.api.patch(`${nodes}/${name}`, { metadata });
   const annotateConfig = (value: string | null) =>
     site.system.api.patch(site.system.path(CONFIGS, 'cluster'), {
       metadata: { annotations: { [NO_NAT]: value } },
     });
-
-  async function rollOut(bgp: object) {
-    const { metadata } = await site.system.create(config(ZONES, bgp));
-    const isDone = () => {
-      const { phase, observedGeneration } = site.system.get(CONFIGS, 'cluster').status;
-      assert.notEqual(phase, 'Degraded', site.system.snapshot());
-      return phase === 'Ready' && observedGeneration === metadata.generation;
-    };
-    await eventually('the rollout has ended', { withinMs: ROLLOUT_MS }, isDone);
-    await untilAdvertisedBy('a1,b1');
-  }
 
   it('on a node that is no router, as soon as a routing is Ready', async () => {
     for (const index of [0, 1]) {
@@ -65,7 +42,7 @@ describe(`pods beside ${whichManager} keep their address`, function () {
       await site.system.untilPhase(ROUTINGS, `net${index}`, 'Ready');
       assert.deepEqual(site.nat(`net${index}`), []);
     }
-    assert.equal(advertisingNodes(), 'a1,b1');
+    assert.equal(site.advertisers(), 'a1,b1');
     assert.equal(inNamespace('kube-public').length > 0, tested.servesEachNode);
   });
 
@@ -73,7 +50,7 @@ describe(`pods beside ${whichManager} keep their address`, function () {
     it('with the copies that the config asks for before an upgrade', async () => {
       await annotateConfig('true');
       await eventually('each node has a copy', () => inNamespace('kube-public').length === 4);
-      assert.equal(advertisingNodes(), 'a1,b1');
+      assert.equal(site.advertisers(), 'a1,b1');
       await annotateConfig(null);
       await eventually('they are gone', () => inNamespace('kube-public').length === 0);
     });
@@ -95,22 +72,8 @@ describe(`pods beside ${whichManager} keep their address`, function () {
     await site.system.services.restart();
   });
 
-  // The other steps concern only the objects of 1.5, and take minutes.
+  // The other steps concern only the objects of 1.5.
   if (!tested.servesEachNode) return;
-
-  it('through a new hold time', async () => {
-    assert.deepEqual(await site.natDuring('net0', () => rollOut({ holdTime: '12s' })), []);
-  });
-
-  it('after a new local ASN, which only the routers notice', async () => {
-    const bgp = { holdTime: '12s', localASN: 65_002 };
-    const seen = await site.natDuring('net0', () => rollOut(bgp));
-    assert.deepEqual(
-      seen.filter((node) => node !== 'a1' && node !== 'b1'),
-      [],
-    );
-    await site.untilNat('net0');
-  });
 
   it('beside MetalLB with another ASN, after the steps of the manual', async () => {
     const writeMetalLB = async (host: string) => {

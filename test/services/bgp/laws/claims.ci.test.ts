@@ -51,7 +51,8 @@ async function atRest(cluster: BgpBench): Promise<void> {
   const expected = [...new Set(live.map(({ network }) => `cluster-udn-${network}`))].toSorted();
   assert.deepEqual(cluster.names(CUDN), expected, 'a network exists while a CUDNBgpRouting has it');
   assert.deepEqual(advertised(cluster).toSorted(), expected);
-  assert.equal(cluster.names('RouteAdvertisements').length, Number(expected.length > 0));
+  const shared = ['cudn-bgp-no-nat', 'cudn-bgp-route-advertisements'];
+  assert.deepEqual(cluster.names('RouteAdvertisements'), expected.length > 0 ? shared : []);
   for (const network of networks) {
     const rivals = live.filter((one) => one.network === network);
     const ready = rivals.filter(({ name }) => cluster.routingState(name).phase === 'Ready');
