@@ -5,14 +5,19 @@ import { EGRESSIP_CRD_NAME } from '../../core/egressip-crd.ts';
 import { property } from '../../core/json.ts';
 import { FRR_NAMESPACE, type Kind, kind as kindOf, kinds, withFrrIn } from '../../core/kinds.ts';
 import type { Cluster, KubeRequest } from '../../core/ports.ts';
+import { NO_NAT_SHARED } from '../../core/routing/no-nat.ts';
 import { list } from '../../core/sentences.ts';
 import type { Written } from '../../core/ways.ts';
 import { type Release, userOf } from '../shared/release.ts';
 import { isOfOlm } from './olm.ts';
 
-type Right = readonly [component: string, verb: string, kind: Kind, subresource?: string];
+/** With a name, the right is needed only for that object. */
+type Target = Kind & { readonly name?: string };
+
+type Right = readonly [component: string, verb: string, kind: Target, subresource?: string];
 
 const NO_NAT_SOURCES: Kind = { ...kinds.NoNatSource, plural: kinds.FRRConfiguration.plural };
+const NO_NAT_ADVERTISEMENTS: Target = { ...kinds.RouteAdvertisements, name: NO_NAT_SHARED };
 
 const egressWatches: readonly Right[] = [
   ['watcher', 'watch', kinds.Node],
@@ -55,6 +60,7 @@ const writeRights: Readonly<Record<Written, readonly Right[]>> = {
     ['publisher', 'create', kinds.ClusterUserDefinedNetwork],
     ['publisher', 'create', kinds.FRRConfiguration],
     ['publisher', 'create', NO_NAT_SOURCES],
+    ['publisher', 'patch', NO_NAT_ADVERTISEMENTS],
   ],
 };
 
@@ -63,7 +69,10 @@ const claimWatches: readonly Right[] = [
   ['watcher', 'watch', kinds.EgressIPClaim],
 ];
 
-const crdKind: Kind = kindOf('apiextensions.k8s.io/v1', 'customresourcedefinitions', '');
+const crdKind: Target = {
+  ...kindOf('apiextensions.k8s.io/v1', 'customresourcedefinitions', ''),
+  name: EGRESSIP_CRD_NAME,
+};
 
 /** Without it, assist does not learn that OVN-Kubernetes obeys selectors. */
 const crdWatch: Right = ['watcher', 'watch', crdKind];
@@ -107,8 +116,9 @@ export async function rightsFinding(
     .filter((_, index) => property(answers[index]?.body, 'status', 'allowed') !== true)
     .map(([component, verb, kind, subresource]) => {
       const what = subresource ? `${kind.plural}/${subresource}` : kind.plural;
+      const which = kind.name === undefined ? '' : ` ${kind.name}`;
       const where = kind === NO_NAT_SOURCES ? ` in ${kind.namespace}` : '';
-      return `the ${component} may not ${verb} ${what}${where}`;
+      return `the ${component} may not ${verb} ${what}${which}${where}`;
     });
   const remedy = isOfOlm(release)
     ? 'apply olm/publisher-policies.yaml (docs/install/olm.md)'
@@ -134,7 +144,7 @@ function reviewOf(
     namespace,
   } = withFrrIn(frrNamespace || FRR_NAMESPACE, kind);
   const group = apiVersion.split('/').at(-2) ?? '';
-  const name = kind === crdKind ? EGRESSIP_CRD_NAME : undefined;
+  const { name } = kind;
   const attributes = { verb, group, resource, subresource, namespace, ...(name && { name }) };
   return accessReviewOf(userOf(release, component), release.namespace, attributes);
 }

@@ -40,7 +40,7 @@ export async function openRoutingController(
 ): Promise<RoutingController> {
   if (OVNKUBE === '' && features === 'off')
     return { stop: () => Promise.resolve(), logTail: () => '' };
-  const options = { missesRemovedLabels: true, release };
+  const options = { missesRemovedLabels: tested.missesRemovedLabels, release };
   if (OVNKUBE === '') return { ...openOvnk(plane, options), logTail: () => '' };
   // Up to 1.3, RouteAdvertisements never start without the EgressIP controller.
   const needed = release >= '1.4' ? [] : egressFlags({ probing: 'off' });

@@ -246,8 +246,12 @@ describe(`the contract for RouteAdvertisements, with ${whichManager}`, function 
       await site.pause();
     }
 
-    it('may stay advertised until something else causes a pass', async () => {
+    it('up to 1.4 may stay advertised until something else causes a pass', async () => {
       await advertiseLater('missed', '10.130.0.0/16');
+      if (!tested.missesRemovedLabels) {
+        await relabel('missed', { advertise: null });
+        return site.untilAdvertised({});
+      }
       await site.assertNoReaction(() => relabel('missed', { advertise: null }));
       await site.label('b1', { rack: '7' });
       await site.untilAdvertised({});

@@ -42,6 +42,8 @@ const TRAITS = {
   allowsOwnAsn: ['1.4', NEWEST],
   /** A neighbor with `dualStackAddressFamily` is refused, since `cc84a978d`. */
   refusesDualStack: ['1.4', NEWEST],
+  /** A network that only loses a label may stay advertised until another change. */
+  missesRemovedLabels: ['1.1', '1.4'],
   /**
    * A fault of one node or source costs only its copies, and shows in the condition `Degraded`. A
    * refusal costs all copies. A node omits NAT only by its own copies, since `dabaa8b90`.

@@ -21,7 +21,7 @@ import { isPerNodeRelease } from '../../../core/routing/release.ts';
 import { compile } from '../../../core/selector.ts';
 import { list } from '../../../core/sentences.ts';
 import type { State } from '../state/state.ts';
-import { asnLookup, observedSources, noNatLabels } from './no-nat-sources.ts';
+import { asnLookup, observedSources, sourceLabels } from './no-nat-sources.ts';
 import { arrivalsIn } from './no-nat.ts';
 import { showsDynamic } from './routes.ts';
 
@@ -136,7 +136,7 @@ function causeFinder(state: State, network: PodNetwork): (node: string) => Cause
 /** A hand-written RouteAdvertisements can select our sources too, as with an empty selector. */
 function takesSources({ spec }: ManagedObject): boolean {
   const selector = labelSelectorOf(property(parseJson(spec), 'frrConfigurationSelector'));
-  return compile(selector).matches(noNatLabels);
+  return compile(selector).matches(sourceLabels);
 }
 
 /** What the status of the RouteAdvertisements says about the copy of a node. */

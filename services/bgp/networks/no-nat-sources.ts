@@ -3,7 +3,13 @@
  * webhook of frr-k8s allows one local ASN on a node, across all namespaces. So each ASN has its own
  * source, and a node enters a source only when its copy of the last one is gone (ADR 86).
  */
-import { HOSTNAME, type Labels, NO_NAT } from '../../../core/annotations.ts';
+import {
+  HOSTNAME,
+  type Labels,
+  MANAGED_BY,
+  NO_NAT,
+  NO_NAT_MANAGER,
+} from '../../../core/annotations.ts';
 import type { ManagedObject } from '../../../core/events/bgp.ts';
 import { canonicalJson, parseJson, property, same } from '../../../core/json.ts';
 import { parseFrrSpec, readFrrSpec } from '../../../core/routing/frr-spec.ts';
@@ -11,15 +17,14 @@ import { NO_NAT_SOURCE_NAME, noNatSourceName } from '../../../core/routing/no-na
 import { hostOf } from '../../../core/routing/node-choice.ts';
 import { decidedOn, isOurs } from '../../../core/routing/ownership.ts';
 import { compile, type Selector } from '../../../core/selector.ts';
-import { ownLabels } from '../state/object.ts';
+import type { PendingTimes } from '../state/condition.ts';
 import { configSpecProblem } from '../state/spec.ts';
 import type { State } from '../state/state.ts';
 
 const SOURCE = 'NoNatSource';
 const FRR = 'FRRConfiguration';
 
-/** The sources and their RouteAdvertisements have these. */
-export const noNatLabels: Labels = { ...ownLabels, [NO_NAT]: 'true' };
+export const sourceLabels: Labels = { [MANAGED_BY]: NO_NAT_MANAGER, [NO_NAT]: 'true' };
 
 /** A neighbor on an interface gets both address families. No node has this interface. */
 const ABSENT_INTERFACE = 'sluice-no-nat';
@@ -102,17 +107,21 @@ function areCopiesCurrent(state: State): boolean {
   return sourceNames(state).every(isWritten) && state.noNatAdvertisements.every(isReported);
 }
 
+/** A router has no routes during this wait. After it, the webhook itself guards the write. */
+const MAX_REPORT_WAIT_MS = 15_000;
+
 /**
- * Whether the webhook accepts an object with this ASN on the node. If it does not, the node is
- * moved to the source of that ASN.
+ * Whether the node may get an object with this ASN, which the webhook refuses beside another one.
+ * If it may not, it is moved to the source of that ASN.
  */
-export function requestAsn(state: State, node: string, asn: number): boolean {
+export function requestAsn(state: State, times: PendingTimes, node: string, asn: number): boolean {
   const observed = observedSources(state);
   if (observed.length === 0) return true;
   state.requestedAsns.getOrInsert(node, asn);
   const host = hostOf(state, node);
   const own = [...observed, ...comingSources(state)].filter((source) => source.has(host));
-  return own.length > 0 ? own.every((source) => source.asn === asn) : areCopiesCurrent(state);
+  if (own.length > 0) return own.every((source) => source.asn === asn);
+  return areCopiesCurrent(state) || times.isOver(`no-nat/${node}`, MAX_REPORT_WAIT_MS);
 }
 
 /** An FRRConfiguration that FRR loads, with the ASN of its default VRF. */
@@ -156,29 +165,43 @@ export function asnLookup(
 function usualAsn(state: State): number | undefined {
   const { config } = state;
   const all = state.objectsOf(FRR);
-  const [foreign] = all.filter((one) => !isOurs(state, one)).flatMap(loadedOf);
-  if (foreign !== undefined) return foreign.asn;
+  const foreignAsnsOf = asnLookup(
+    state,
+    all.filter((one) => !isOurs(state, one)),
+  );
+  const foreign = [...state.nodes.keys()].toSorted().values().flatMap(foreignAsnsOf).next().value;
+  if (foreign !== undefined) return foreign;
   if (config !== undefined && configSpecProblem(config) === undefined) return config.localASN;
   return all.flatMap(loadedOf)[0]?.asn;
 }
 
 /** By host, the ASN of its source. Undefined = it must be in no source for now. */
-function membersOf(state: State, usual: number): ReadonlyMap<string, number | undefined> {
+type Members = ReadonlyMap<string, number | undefined>;
+
+/** The webhook judges each node of a source. For one node with a conflict, it refuses the source. */
+type Conflicting = 'stay' | 'leave';
+
+function membersOf(state: State, usual: number, conflicting: Conflicting): Members {
   const decided = state.objectsDecided
     .values()
     .filter(({ object, desired }) => object === FRR && desired === 'present');
   const asnsOf = asnLookup(state, [...decided, ...state.objectsOf(FRR)]);
-  const coming = comingSources(state);
-  const mayEnter = areCopiesCurrent(state);
+  const [observed, coming] = [observedSources(state), comingSources(state)];
+  const areOldCopiesGone = areCopiesCurrent(state);
+  const advertising = new Set(Iterator.from(state.copies.all()).map(({ node }) => node));
   const asnOf = (node: string): number | undefined => {
-    const current = coming.find((source) => source.has(hostOf(state, node)))?.asn;
-    const [loaded, conflicting] = asnsOf(node);
-    // With this node, the webhook would refuse the source of all other nodes, too.
-    if (conflicting !== undefined) return current;
+    const asnIn = (all: readonly Source[]): number | undefined =>
+      all.find((source) => source.has(hostOf(state, node)))?.asn;
+    const [current, stored] = [asnIn(coming), asnIn(observed)];
+    const [loaded, second] = asnsOf(node);
+    if (second !== undefined || state.frrFailures.get(node) === 'lastConversionResult')
+      return conflicting === 'stay' && current === stored ? current : undefined;
     // A move brings NAT for a moment, so a node stays where it is unless it needs another ASN.
     const wanted = loaded ?? state.requestedAsns.get(node) ?? current ?? usual;
-    if (current === undefined) return mayEnter ? wanted : undefined;
-    return current === wanted ? current : undefined;
+    if (current !== undefined) return current === wanted ? current : undefined;
+    if (stored !== undefined) return stored === wanted ? stored : undefined;
+    // The webhook has accepted the node's routes, so no copy with another ASN is left.
+    return areOldCopiesGone || advertising.has(node) ? wanted : undefined;
   };
   return new Map(state.nodes.keys().map((node) => [hostOf(state, node), asnOf(node)]));
 }
@@ -196,7 +219,18 @@ function specOf(asn: number, operator: 'In' | 'NotIn', hosts: readonly string[])
 export function sourceSpecs(state: State): ReadonlyMap<string, string> | undefined {
   const usual = usualAsn(state);
   if (usual === undefined) return undefined;
-  const members = membersOf(state, usual);
+  const specs = specsFor(membersOf(state, usual, 'stay'), usual);
+  const isStored = ([name, spec]: readonly [string, string]): boolean => {
+    const observed = state.object(SOURCE, name);
+    return observed !== undefined && haveSameSelectors({ spec }, observed);
+  };
+  // A node with a conflict keeps its copy until it would stand in the way of a write.
+  return specs.entries().every(isStored)
+    ? specs
+    : specsFor(membersOf(state, usual, 'leave'), usual);
+}
+
+function specsFor(members: Members, usual: number): ReadonlyMap<string, string> {
   const others = [...members.keys().filter((host) => members.get(host) !== usual)];
   // This source names the nodes that it leaves out, so it takes a new node while Sluice is down.
   const specs = new Map([[noNatSourceName(usual), specOf(usual, 'NotIn', others)]]);

@@ -63,5 +63,5 @@ export function mayJoin(scene: Scene, node: string, draft: Draft): boolean {
   const haveEnded = (): boolean =>
     neighbors.every((one) => state.hasReached(state.reports.endedMs(node, one) + MAX_RELOAD_MS));
   if (scene.turnOf(node) === undefined && !haveEnded()) return false;
-  return requestAsn(state, node, routers[0]?.asn ?? 0);
+  return requestAsn(state, scene.times, node, routers[0]?.asn ?? 0);
 }

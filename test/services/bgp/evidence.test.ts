@@ -154,7 +154,6 @@ describe('a routing of which OVN-Kubernetes generates nothing', () => {
 
 describe('a withdrawal that OVN-Kubernetes misses', () => {
   async function missing(): Promise<BgpBench> {
-    // From 1.5 on, the write that takes the network out of `cudn-bgp-no-nat` causes a pass.
     const cluster = await advertising('a', '1.4');
     cluster.missedLabels = new MissedLabels();
     await add(cluster, 'test', TEST);

@@ -1,6 +1,12 @@
 /** From OVN-Kubernetes 1.5 on, pods keep their address only where a copy says so (ADR 86). */
 import assert from 'node:assert/strict';
-import { HOSTNAME, NO_NAT } from '../../../core/annotations.ts';
+import {
+  ADVERTISED,
+  BGP_MANAGER,
+  HOSTNAME,
+  MANAGED_BY,
+  NO_NAT,
+} from '../../../core/annotations.ts';
 import { canonicalJson } from '../../../core/json.ts';
 import { BgpBench } from './bench.ts';
 import { givenRouting } from './givens.ts';
@@ -44,6 +50,13 @@ function putMetalLB(cluster: BgpBench, node: string, asn = 64_700) {
   const routers = [{ asn, neighbors: [{ address: '10.9.9.1', asn: 64_701 }] }];
   const spec = { nodeSelector: { matchLabels: { [HOSTNAME]: node } }, bgp: { routers } };
   cluster.put('FRRConfiguration', `metallb-${node}`, { spec: canonicalJson(spec) });
+}
+
+/** The stand-in goes on with the copies, but no longer writes the status. */
+function freezeStatus(cluster: BgpBench) {
+  const shared = cluster.object('RouteAdvertisements', 'cudn-bgp-no-nat') ?? assert.fail();
+  const conditions = shared.conditions.map((one) => ({ ...one, reason: 'Frozen' }));
+  return cluster.put(shared.object, shared.name, { conditions });
 }
 
 const layer2 = (subnet: string, more = {}) => ({
@@ -197,12 +210,63 @@ describe('the objects that keep NAT off', () => {
   });
 });
 
+describe('a router with a refused ASN steps in for its dead partners', () => {
+  async function assertStepsIn(disturb: (cluster: BgpBench) => unknown) {
+    const cluster = await site();
+    cluster.addNode('second', 'z').refusedAsns.add(65_002);
+    await edit(cluster, { localASN: 65_002 });
+    await cluster.pass(10 * MINUTE);
+    assert.equal(nextHops(cluster), 'bc');
+    await disturb(cluster);
+    for (const name of ['worker-b', 'worker-c'])
+      changeNode(cluster, name, { ready: false }).pod(name, false);
+    await cluster.rest();
+    await cluster.pass(MINUTE);
+    assert.match(nextHops(cluster), /a/);
+    return cluster;
+  }
+
+  it('while OVN-Kubernetes does not report on the copies for no NAT', async () => {
+    const cluster = await assertStepsIn(freezeStatus);
+    assert.deepEqual(natIn(cluster, PROD), []);
+  });
+
+  it('while the objects of a node in its source conflict', async () => {
+    const cluster = await assertStepsIn((running) => {
+      putMetalLB(running, 'plain', 65_001);
+      const { spec = '' } = running.object('FRRConfiguration', 'metallb-plain') ?? {};
+      running.put('FRRConfiguration', 'second', { spec: spec.replace('64701', '64999') });
+      return running.rest();
+    });
+    assert.deepEqual(natIn(cluster, PROD), ['plain']);
+  });
+});
+
+describe('a Layer3 network keeps NAT on a node without a route', () => {
+  it('if a user has given it the label of the shared RouteAdvertisements', async () => {
+    const cluster = await site();
+    putNetwork(cluster, 'red', layer3('10.151.0.0/16'), { [ADVERTISED]: 'true' });
+    await cluster.rest();
+    assert.deepEqual([natIn(cluster, 'red'), natIn(cluster, PROD)], [['plain'], []]);
+  });
+
+  it('if its RouteAdvertisements selects by the label managed-by', async () => {
+    const cluster = await site();
+    putNetwork(cluster, 'red', layer3('10.151.0.0/16'), { own: 'true' });
+    const spec = advertisementsSpec(
+      { own: 'true' },
+      { matchLabels: { [MANAGED_BY]: BGP_MANAGER } },
+    );
+    cluster.put('RouteAdvertisements', 'own', { spec });
+    await cluster.rest();
+    assert.deepEqual(natIn(cluster, 'red'), ['plain']);
+  });
+});
+
 describe('a routing', () => {
   it('is Ready only when OVN-Kubernetes has reported on a pass with its network', async () => {
     const cluster = await site();
-    const shared = cluster.object('RouteAdvertisements', 'cudn-bgp-no-nat') ?? assert.fail();
-    const conditions = shared.conditions.map((one) => ({ ...one, reason: 'Frozen' }));
-    cluster.put(shared.object, shared.name, { conditions });
+    const shared = freezeStatus(cluster);
     const routing = givenRouting('test', { subnets: ['10.101.0.0/16'] });
     await cluster.namespace('test', 'test').routing(routing).rest();
     const phases = () => ['prod', 'test'].map((name) => cluster.routingState(name).phase);

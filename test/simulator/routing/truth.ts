@@ -25,7 +25,7 @@ export const isLive = (object: KubeObject | undefined): object is KubeObject =>
   object !== undefined && metaOf(object).deletionTimestamp === undefined;
 
 export const isOurs = (object: KubeObject | undefined): boolean =>
-  metaOf(object).labels?.[OWN_LABEL] === OWN_VALUE;
+  [OWN_VALUE, 'cudn-bgp-no-nat'].includes(metaOf(object).labels?.[OWN_LABEL]);
 
 export const networkOf = (routing: KubeObject): string => String(specOf(routing).network?.name);
 
