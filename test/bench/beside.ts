@@ -19,11 +19,11 @@ const ROUTERS: number = 500;
 /** Longer than the built-in controller's period for retries, and for its Lease. */
 const REST_MS = 35_000;
 /** The built-in controller probes so often. */
-const PERIOD_MS = 5_000;
+export const PERIOD_MS = 5_000;
 
 const SETTLE_MS: number = 1_500;
 
-const workers = range(6).map((index) => `worker-${index + 1}`);
+export const workers = range(6).map((index) => `worker-${index + 1}`);
 
 export async function benchBeside(way: Beside): Promise<readonly Row[]> {
   const few = await withSite(way, workers, async (site) => {
@@ -53,7 +53,7 @@ export async function benchBesideWebhook(): Promise<readonly Row[]> {
     await request(site, 'pools', EGRESS_IPS);
     const working = await measure(site, 'pools', 'webhook');
     hangWebhook(site);
-    const failovers = await failInTurn(site, 'pools', workers, ROUNDS);
+    const failovers = await failWith(site, 'pools', workers, ROUNDS);
     return [...working, ...rowsOfFew('hanging webhook', failovers)];
   };
   const few = await withSite('pools', workers, measureFew, { hasWebhook: true });
@@ -61,7 +61,7 @@ export async function benchBesideWebhook(): Promise<readonly Row[]> {
   const measureHanging = async (site: Site): Promise<readonly Row[]> => {
     await requestMany(site, 'pools', names);
     hangWebhook(site);
-    return rowsOfMany('hanging webhook', await failInTurn(site, 'pools', names, MANY_ROUNDS));
+    return rowsOfMany('hanging webhook', await failWith(site, 'pools', names, MANY_ROUNDS));
   };
   return [...few, ...(await withSite('pools', names, measureHanging, { hasWebhook: true }))];
 }
@@ -106,13 +106,12 @@ async function withSite(
   }
 }
 
+export const addressAt = (index: number): string =>
+  `10.0.${1 + Math.floor(index / 250)}.${1 + (index % 250)}`;
+
 async function request(site: Site, way: Beside, count: number): Promise<void> {
   for (const index of range(count))
-    await site.request(
-      `e${index}`,
-      [`10.0.${1 + Math.floor(index / 250)}.${1 + (index % 250)}`],
-      way === 'pools' ? 'pool=dmz' : undefined,
-    );
+    await site.request(`e${index}`, [addressAt(index)], way === 'pools' ? 'pool=dmz' : undefined);
   await site.untilPlaced();
 }
 
@@ -122,7 +121,7 @@ async function measureMany(
   names: readonly string[],
 ): Promise<readonly Row[]> {
   await requestMany(site, way, names);
-  return rowsOfMany(`beside, ${way}`, await failInTurn(site, way, names, MANY_ROUNDS));
+  return rowsOfMany(`beside, ${way}`, await failWith(site, way, names, MANY_ROUNDS));
 }
 
 /** Five nodes have a fifth of the addresses each. Those of a dead node go to the empty sixth. */
@@ -145,19 +144,27 @@ function rowsOfMany(setup: string, { seconds, fewest, needless }: Failovers): re
   ];
 }
 
-interface Failovers {
+export interface Failovers {
   readonly seconds: readonly number[];
   /** The fewest addresses that a dead node had. */
   readonly fewest: number;
   readonly needless: number;
 }
 
-/** In each round, the node with the most addresses falls silent and recovers. */
-async function failInTurn(
+const failWith = (
   site: Site,
   way: Beside,
   names: readonly string[],
   rounds: number,
+): Promise<Failovers> => failInTurn(site, way, names, rounds, (node) => recover(site, way, node));
+
+/** In each round, the node with the most addresses falls silent and recovers. */
+export async function failInTurn(
+  site: Site,
+  title: string,
+  names: readonly string[],
+  rounds: number,
+  revive: (node: string) => Promise<void>,
 ): Promise<Failovers> {
   const seconds: number[] = [];
   let fewest = Infinity;
@@ -171,17 +178,17 @@ async function failInTurn(
     const displaced = site.addressesOn(node).length;
     const { length } = site.moves;
     seconds.push(await failOver(site, node));
-    await recover(site, way, node);
+    await revive(node);
     fewest = Math.min(fewest, displaced);
     needless += site.moves.length - length - displaced;
     const took = `${displaced} addresses left ${node} in ${seconds.at(-1)?.toFixed(2)} s`;
-    console.log(`${way}, round ${round + 1} of ${rounds}: ${took}`);
+    console.log(`${title}, round ${round + 1} of ${rounds}: ${took}`);
   }
   return { seconds, fewest, needless };
 }
 
 async function measure(site: Site, way: Beside, what: string): Promise<readonly Row[]> {
-  const failovers = await failInTurn(site, way, workers, ROUNDS);
+  const failovers = await failWith(site, way, workers, ROUNDS);
   console.log(`${way}: ${REST_MS / 1000} s at rest`);
   await site.untilAtRest(2 * PERIOD_MS);
   const { length } = site.writes;

@@ -1,4 +1,5 @@
 /** The parts of `make bench`. A new part needs only a line in `parts`. */
+import { OVNKUBE } from '../../dev/ovnkube/program.ts';
 import { clusterParts } from '../e2e/bench.ts';
 import { benchArchive } from './archive.ts';
 import { benchAssigner } from './assigner.ts';
@@ -10,6 +11,7 @@ import { benchBrokenWrites, benchSlowWrites } from './broken-writes.ts';
 import { benchDirect } from './direct.ts';
 import { benchEgress } from './egress.ts';
 import { benchHeadroom } from './headroom.ts';
+import { benchPlatformFew, benchPlatformMany } from './platform.ts';
 import { benchLargeMove } from './large-move.ts';
 import { benchMoveWithNamespaces, benchWhyPod } from './namespaces.ts';
 import { benchNoNat } from './no-nat.ts';
@@ -67,6 +69,8 @@ export const parts: Readonly<Record<string, Part>> = {
   'beside-assist': () => benchBeside('assist'),
   'beside-pools': () => benchBeside('pools'),
   'beside-routers': benchBesideRouters,
+  'platform-few': benchPlatformFew,
+  'platform-many': benchPlatformMany,
   sites: benchSites,
   'webhook-replica': benchWebhook,
   'webhook-failover': benchBesideWebhook,
@@ -74,10 +78,19 @@ export const parts: Readonly<Record<string, Part>> = {
 };
 
 /** `make bench` without PART runs these, and should end in about ten minutes. */
-const headline: readonly string[] = ['assigner', 'beside-assist', 'e2e-control-planes'];
+const headline: readonly string[] =
+  OVNKUBE === ''
+    ? ['assigner', 'beside-assist', 'e2e-control-planes']
+    : ['platform-few', 'platform-many'];
 
 /** The variables that change what a part measures. */
-export const settingNames: readonly string[] = ['ROUNDS', 'LOSSES', 'BUSY_SECONDS', 'SECONDS'];
+export const settingNames: readonly string[] = [
+  'ROUNDS',
+  'LOSSES',
+  'BUSY_SECONDS',
+  'SECONDS',
+  'OVNKUBE',
+];
 
 /** The parts for a value of PART: nothing, `all`, or the start of their names. */
 export function partsFor(choice: string): [string, Part][] {
