@@ -40,11 +40,16 @@ describe('Sluice that assists with node pools', function () {
       builtInProbes: true,
       values: patientProbes,
     });
+    // All addresses begin on b1, so the controller prefers b2, the first of the empty nodes.
+    const empty = ['b2', 'b3', 'b4'];
+    for (const node of empty) await site.setReady(node, false);
+    await site.untilAtRest();
     const withLine = { matchLabels: bank, matchExpressions: [AVOID_LINE] };
     for (let n = 1; n <= 24; n++) await site.requestIn(withLine, `bank${n}`, [`10.0.1.${n}`]);
     await site.requestIn({ matchLabels: shop }, 'shop', ['10.0.2.1']);
     for (let n = 1; n <= 3; n++) await site.request(`plain${n}`, [`10.0.3.${n}`]);
     await site.untilPlaced();
+    for (const node of empty) await site.setReady(node, true);
   });
   after(() => site?.stop());
 
@@ -87,7 +92,7 @@ describe('Sluice that assists with node pools', function () {
 
   it('drains two nodes of a pool without a second hop', async () => {
     const [{ length }, displaced] = [site.moves, site.addressesOn('b1', 'b2')];
-    assert.notDeepEqual(displaced, []);
+    assert.equal(displaced.length, 24);
     await drain(['b1', 'b2']);
     await site.untilAtRest();
     const arrivals = site.moves.slice(length).filter(({ to }) => to !== '');
