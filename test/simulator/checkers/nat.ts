@@ -1,5 +1,5 @@
 /** The pods of a routed Layer2 network keep their address, by the rule of the stand-in's nodes. */
-import { ADVERTISEMENTS, NODES, ROUTINGS } from '../../../core/kinds.ts';
+import { ADVERTISEMENTS, FRR_CONFIGURATIONS, ROUTINGS } from '../../../core/kinds.ts';
 import { ADVERTISED_BY, type Network } from '../../../dev/emulators/ovnk/objects.ts';
 import type { Checker } from '../checker.ts';
 import { cudnOf, isLive, metaOf, networkOf, specOf, statusOf } from '../routing/truth.ts';
@@ -36,15 +36,16 @@ export const noNatAtLast = (): Checker => ({
 export function rolloutsCauseNoNat(): Checker {
   const name = 'anytime-no-nat';
   const asns = new Set<number>();
+  const routers = new Set<string>();
   return {
     name,
     onChange: (state, { collection, type, object }) => {
       if (!collection.endsWith('/frrconfigurations')) return;
       asns.add(specOf(object).bgp?.routers?.[0]?.asn);
       const node = metaOf(object).annotations?.[ADVERTISED_BY]?.split('/')[2];
-      if (type !== 'DELETED' || node === undefined) return;
-      const labels = metaOf(state.server.get(NODES, node)).labels;
-      if (labels === undefined || (asns.size > 1 && labels.bgp_router === 'true')) return;
+      if (node === undefined) return;
+      if (collection === FRR_CONFIGURATIONS) routers.add(node);
+      if (type !== 'DELETED' || (asns.size > 1 && routers.has(node))) return;
       if (nodesWithNat(state, 'blue').includes(node)) state.fail(name, `${node} has got NAT`);
     },
   };
