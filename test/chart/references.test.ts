@@ -153,7 +153,12 @@ describe('RouteAdvertisements with the rights of the chart', function () {
       () => isAdvertised('10.100.') && isAdvertised('10.110.'),
     );
     assert.deepEqual(await uids(), before);
-    assert.equal(bgp.names('routeadvertisements').length, foreign.length + 2);
+    assert.deepEqual(
+      bgp
+        .names('routeadvertisements')
+        .filter((name) => !foreign.some((one) => one.metadata.name === name)),
+      ['bgp-cc-route-advertisements', adoptedReference, 'cudn-bgp-no-nat'].sort(),
+    );
 
     await Promise.all(['prod', 'blue'].map((name) => remove('bgproutings', name)));
     await remove('bgpcloudconfigurations', 'cluster');

@@ -56,6 +56,8 @@ export async function advertise(cluster: Cluster): Promise<void> {
     networks: await all(CUDNS),
     advertisements: await all(ADVERTISEMENTS),
     configs: await all(allFrrConfigurations),
+    // On 1.5, Sluice would add objects that need further passes.
+    release: '1.4' as const,
   };
   const requests = reconcile(seen, Date.now());
   for (let next = requests.next(); !next.done; next = requests.next({ status: 200, message: '' })) {

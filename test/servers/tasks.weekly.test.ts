@@ -14,7 +14,8 @@ describe('a task of the manual', function () {
 
   /** The nodes for which OVN-Kubernetes has generated a prefix. */
   async function advertisers(): Promise<string[]> {
-    const { items } = JSON.parse(await up.sh('kubectl get frrconfigurations -A -o json'));
+    const loaded = '--field-selector metadata.namespace!=kube-public';
+    const { items } = JSON.parse(await up.sh(`kubectl get frrconfigurations -A ${loaded} -o json`));
     const specs: FrrSpec[] = items.map(({ spec }: { spec: FrrSpec }) => spec);
     return specs
       .filter((spec) => spec.bgp?.routers?.some((router) => router.prefixes?.length))
