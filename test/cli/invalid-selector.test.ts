@@ -1,8 +1,11 @@
 /** Where Sluice assigns, a typo in an `egressNodeSelector` costs no address, and is reported. */
 import assert from 'node:assert/strict';
+import type { Condition } from '../../core/events/bgp.ts';
 import { EGRESSIPS, NODES } from '../../core/kinds.ts';
 import { wayOf } from '../../core/ways.ts';
 import { readiness } from '../../dev/cluster/objects.ts';
+import { sluiceCrd } from '../../dev/emulators/network-operator.ts';
+import { evidence } from '../../services/publisher/report/objections.ts';
 import { notesIn } from '../worlds/assist.ts';
 import { World } from '../worlds/world.ts';
 import { askAll, type Asked } from './all-commands.ts';
@@ -28,6 +31,13 @@ for (const way of ['ask', 'pools'] as const)
       for (const node of ['a', 'b']) world.node(node, { labels: { tier: 'production' } });
       world.placed('web', 1, 'a');
       select('In');
+      if (way === 'ask')
+        world.answers.set(evidence.crd, {
+          status: 200,
+          body: sluiceCrd(),
+          message: '',
+          retryAfterMs: 0,
+        });
       world.builtIn.isNeutralised = true;
       if (way === 'pools') world.builtIn.start();
       world.start();
@@ -56,6 +66,17 @@ for (const way of ['ask', 'pools'] as const)
       await world.writesOf(() => select('In'));
       assert.deepEqual([world.nodesOf('web'), (await ask()).status.code], ['a', 0]);
     });
+
+    if (way === 'ask')
+      it('is not Ready until it is corrected', async () => {
+        const ready = () =>
+          Object(world.cluster.get(EGRESSIPS, 'web'))
+            .status.conditions.filter(({ type }: Condition) => type === 'Ready')
+            .map(({ status, reason }: Condition) => `${status} ${reason}`);
+        assert.deepEqual(ready(), ['False InvalidSelector']);
+        await world.writesOf(() => select('In'));
+        assert.deepEqual(ready(), ['True Assigned']);
+      });
 
     it('leaves the address to a node that reboots or is drained', async () => {
       for (const isReady of [false, true]) {

@@ -3,7 +3,7 @@ import { EGRESSIP_MARK } from '../../../../core/annotations.ts';
 import type { StoredEvent } from '../../../../core/events/event.ts';
 import type { EgressIP } from '../../../../core/events/fact.ts';
 import { same } from '../../../../core/json.ts';
-import { isDefaultSelector, isSelectorHidden } from '../../../../core/selector.ts';
+import { compile, isDefaultSelector, isSelectorHidden } from '../../../../core/selector.ts';
 import { rolesOf } from '../../../../core/ways.ts';
 import { recordLater, recordPending } from '../../events/recorder.ts';
 import { addTo } from '../../state/counters.ts';
@@ -78,6 +78,7 @@ function observeEgressIP(state: EgressIPState, observed: EgressIP): void {
   const selector = selectorOf(observed);
   if (selector !== egressIP.selector && egressIP.selector !== 'none') writes.retry.atMs = 0;
   egressIP.selector = selector;
+  egressIP.hasInvalidSelector = compile(observed.nodeSelector).problem !== undefined;
   egressIP.addresses = observed.addresses;
   egressIP.placeholders = observed.placeholders ?? 0;
   egressIP.confirm(observed.items, observed.annotations[EGRESSIP_MARK] !== undefined);

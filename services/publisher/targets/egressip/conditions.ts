@@ -50,7 +50,7 @@ type Verdict = Omit<Condition, 'type'>;
 const PENDING = 'Pending';
 
 function verdictOn(
-  { addresses }: EgressIPTarget,
+  { addresses, hasInvalidSelector }: EgressIPTarget,
   { refusals }: DesiredEgressIP,
   items: readonly Item[],
 ): Verdict {
@@ -64,6 +64,10 @@ function verdictOn(
   }
   if (all === 0)
     return { status: 'False', reason: 'NoAddress', message: 'spec.egressIPs is empty' };
+  if (hasInvalidSelector) {
+    const message = `${assigned}; the egressNodeSelector is invalid, so no address fails over`;
+    return { status: 'False', reason: 'InvalidSelector', message };
+  }
   if (items.length < all) return { status: 'False', reason: PENDING, message: assigned };
   return { status: 'True', reason: 'Assigned', message: assigned };
 }

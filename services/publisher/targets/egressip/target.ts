@@ -84,6 +84,8 @@ export class EgressIPTarget extends EventSubject implements Target {
   reminder = '';
   /** `stored`: the spec has a selector of its own. `hidden`: a write would erase it. */
   selector: 'none' | 'stored' | 'hidden' = 'none';
+  /** Its addresses then keep their nodes, even dead ones. */
+  hasInvalidSelector = false;
   /** The status and the mark in the last fact. */
   confirmedItems: readonly Item[] = [];
   confirmedMark = false;
