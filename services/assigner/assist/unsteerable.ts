@@ -30,6 +30,6 @@ export function describeUnsteerable(state: State, egressIP: EgressIPState): stri
   if (lacksLine(state, egressIP)) return `${describeMissingLine(name)}; ${adviceOnLine(observed)}`;
   if (own?.selector.problem !== undefined) return `${cannot}, because its selector is invalid`;
   // The line of a claim is on its way.
-  if (observed.claim !== undefined) return '';
+  if (observed.claim !== undefined && (egressIP.group?.matching ?? 0) > 1) return '';
   return `${cannot}, because its selector matches no other node`;
 }

@@ -1,5 +1,4 @@
 /** The life of a claim: its states, and all that leads from one to the next (ADR 78). */
-import { withAvoidLine } from '../../../core/avoid.ts';
 import { canonicalAddress, parseAddress } from '../../../core/address.ts';
 import {
   type Allocation,
@@ -26,7 +25,7 @@ import {
 } from './conditions.ts';
 import { grantRefusal } from './grant.ts';
 import { areRecorded, tenantOf, userOf } from './holds.ts';
-import { hostsOf, nodesFor } from './hosts.ts';
+import { hostsOf, nodesFor, selectorOfClaims } from './hosts.ts';
 import { addressesIn, type Entry, type Release } from './state.ts';
 
 export interface Verdict extends Pick<ClaimDecided, 'allocation' | 'write' | 'isGranted'> {
@@ -182,17 +181,17 @@ const releaseOf = (range: string, all: readonly string[]): Release => ({
 
 /** What is invalid or refused is not passed on: the EgressIP keeps what it has. */
 function allocationOf(
-  { claims, reading }: State,
+  state: State,
   { egressIP, decided }: Entry,
   claim: Claim,
   addresses: readonly string[],
   pods: Refusal | undefined,
 ): Allocation {
-  const range = claims.layout.ranges.get(claim.range);
+  const range = state.claims.layout.ranges.get(claim.range);
   const last = egressIP ?? decided?.allocation;
   const podSelector = pods === undefined ? claim.podSelector : usable(last?.podSelector);
   const pool = range?.invalid === '' ? range.spec.nodeSelector : last?.nodeSelector;
-  const nodeSelector = pool && reading === 'obeyed' ? withAvoidLine(pool) : pool;
+  const nodeSelector = pool && selectorOfClaims(state, pool);
   return {
     range: claim.range,
     namespaceUid: claim.namespaceUid,

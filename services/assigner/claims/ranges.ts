@@ -18,7 +18,7 @@ import type { State } from '../state/state.ts';
 import { allHeldOf } from './all-held.ts';
 import { sizeOf, textOfBlock, without } from './blocks.ts';
 import { endMs, holdForMs, recordedIn } from './holds.ts';
-import { hostsOf } from './hosts.ts';
+import { hostsOf, takesLine } from './hosts.ts';
 import type { GroupLayout, RangeLayout } from './layout.ts';
 import { ledgerOf } from './ledger.ts';
 import { recordText } from './record.ts';
@@ -42,8 +42,19 @@ export function usedAddresses(
   return Map.groupBy(all, (address) => layout.groupOf(address));
 }
 
+/** A pool that gets or loses its second node changes the selectors of its claims. */
+function followPools(state: State): void {
+  const { claims } = state;
+  const withLine = [...claims.layout.ranges.values()]
+    .filter(({ spec }) => takesLine(state, spec.nodeSelector))
+    .map(({ spec }) => spec.name);
+  if (!same(withLine, claims.withLine)) claims.reconsider('all');
+  claims.withLine = withLine;
+}
+
 export function decideRanges(state: State): readonly NewEvent[] {
   const { claims, nowMs } = state;
+  followPools(state);
   const ledger = ledgerOf(state);
   claims.usedUntilMs.clear();
   adopt(claims, ledger);

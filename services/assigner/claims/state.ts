@@ -80,6 +80,8 @@ function rankOf({ observed }: Entry): number {
 
 /** What the nodes offer to a range. */
 export interface Hosts {
+  /** How many nodes it selects, whether they work or not. */
+  readonly size: number;
   /** The networks of the nodes that it selects, each with those that work, by name. */
   readonly networks: readonly (Block & { readonly nodes: readonly string[] })[];
   /** The addresses of all these networks, and of those with a node that works. */
@@ -119,6 +121,8 @@ export class Claims {
   readonly expected = new Map<string, number>();
   /** By the text of a selector, until a node changes. */
   readonly hosts = new Map<string, Hosts>();
+  /** The ranges whose claims get the line for assist, as of the last decision on the ranges. */
+  withLine: readonly string[] = [];
   /** No address of the group below this one is free, until something is released. */
   readonly lowest = new Map<GroupLayout, bigint>();
   /** Undefined until the first claim needs it. */
