@@ -22,7 +22,7 @@ export const benchPlatformFew = (): Promise<readonly Row[]> =>
   compare({ egressIPs: 10, rounds: 5, minGain: 4 });
 
 export const benchPlatformMany = (): Promise<readonly Row[]> =>
-  compare({ egressIPs: 500, rounds: 3, minGain: 2.5 });
+  compare({ egressIPs: 500, rounds: 5, minGain: 2.5 });
 
 async function compare(work: Work): Promise<readonly Row[]> {
   if (OVNKUBE === '' || !tested.obeysSelectors) {

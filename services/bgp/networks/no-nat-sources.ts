@@ -200,7 +200,7 @@ function usualAsn(state: State): number | undefined {
 /** By host, the ASN of its source. Undefined = it must be in no source for now. */
 type Members = ReadonlyMap<string, number | undefined>;
 
-/** The webhook judges each node of a source. For one node with a conflict, it refuses the source. */
+/** For one node with a conflict, the webhook refuses the whole source. */
 type Conflicting = 'stay' | 'leave';
 
 function membersOf(state: State, usual: number, conflicting: Conflicting): Members {
