@@ -12,8 +12,7 @@ import {
 } from '../../../core/annotations.ts';
 import type { ManagedObject } from '../../../core/events/bgp.ts';
 import { canonicalJson, parseJson, property, same } from '../../../core/json.ts';
-import { conflictsOf } from '../../../core/routing/frr-merge.ts';
-import { type FrrSpec, parseFrrSpec, readFrrSpec } from '../../../core/routing/frr-spec.ts';
+import { parseFrrSpec, readFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { NO_NAT_SOURCE_NAME, noNatSourceName } from '../../../core/routing/no-nat.ts';
 import { hostOf } from '../../../core/routing/node-choice.ts';
 import { decidedOn, isOurs } from '../../../core/routing/ownership.ts';
@@ -125,59 +124,38 @@ export function requestAsn(state: State, times: PendingTimes, node: string, asn:
   return areCopiesCurrent(state) || times.isOver(`no-nat/${node}`, MAX_REPORT_WAIT_MS);
 }
 
-/** An FRRConfiguration that FRR loads. */
+/** An FRRConfiguration that FRR loads, with the ASN of its default VRF. */
 interface Loaded {
-  readonly spec: FrrSpec;
-  /** That of its default VRF. */
-  readonly asn: number | undefined;
+  readonly asn: number;
   readonly selector: Selector;
   /** The only host that it can select; '' = it can select several. */
   readonly host: string;
 }
 
-const loadedObjects = new WeakMap<WithSpec, Loaded>();
+const loadedObjects = new WeakMap<WithSpec, readonly Loaded[]>();
 
-const loadedOf = (object: WithSpec): Loaded =>
-  loadedObjects.getOrInsertComputed(object, () => {
-    const spec = readFrrSpec(parseJson(object.spec));
-    const asn = spec.routers.find(({ vrf }) => vrf === '')?.asn;
-    const host = spec.nodeSelector.matchLabels[HOSTNAME] ?? '';
-    return { spec, asn, selector: compile(spec.nodeSelector), host };
+const loadedOf = (object: WithSpec): readonly Loaded[] =>
+  loadedObjects.getOrInsertComputed(object, ({ spec }) => {
+    const { nodeSelector, routers } = readFrrSpec(parseJson(spec));
+    const router = routers.find(({ vrf }) => vrf === '');
+    if (router === undefined) return [];
+    const host = nodeSelector.matchLabels[HOSTNAME] ?? '';
+    return [{ asn: router.asn, selector: compile(nodeSelector), host }];
   });
 
-/** Finds the objects that select a node. MetalLB has one object for each node. */
-function objectLookup(
-  state: State,
-  objects: readonly WithSpec[],
-): (node: string) => readonly Loaded[] {
-  const byHost = Map.groupBy(objects.map(loadedOf), ({ host }) => host);
-  return (node) => {
-    const host = hostOf(state, node);
-    const labels = { ...state.nodes.get(node), [HOSTNAME]: host };
-    const candidates = [...(byHost.get('') ?? []), ...(byHost.get(host) ?? [])];
-    return candidates.filter(({ selector }) => selector.matches(labels));
-  };
-}
-
-/** Finds the ASNs that the objects give a node. */
+/** Finds the ASNs that the objects give a node. MetalLB has one object for each node. */
 export function asnLookup(
   state: State,
   objects: readonly WithSpec[],
 ): (node: string) => ReadonlySet<number> {
-  const objectsOn = objectLookup(state, objects);
-  return (node) => new Set(objectsOn(node).flatMap(({ asn }) => asn ?? []));
-}
-
-/** Finds the nodes for which the webhook refuses any further object. It reads no Secret. */
-function conflictLookup(state: State): (node: string) => boolean {
-  const objectsOn = objectLookup(state, state.objectsOf(FRR));
-  const areRefused = (one: Loaded, other: Loaded): boolean =>
-    conflictsOf(one.spec, other.spec).some(({ isRefused }) => isRefused);
-  return (node) =>
-    state.frrFailures.get(node) === 'lastConversionResult' &&
-    objectsOn(node).some((one, at, all) =>
-      all.slice(at + 1).some((other) => areRefused(one, other)),
-    );
+  const byHost = Map.groupBy(objects.flatMap(loadedOf), ({ host }) => host);
+  return (node) => {
+    const host = hostOf(state, node);
+    const labels = { ...state.nodes.get(node), [HOSTNAME]: host };
+    const candidates = [...(byHost.get('') ?? []), ...(byHost.get(host) ?? [])];
+    const selecting = candidates.filter(({ selector }) => selector.matches(labels));
+    return new Set(selecting.map(({ asn }) => asn));
+  };
 }
 
 /**
@@ -194,7 +172,7 @@ function usualAsn(state: State): number | undefined {
   const foreign = [...state.nodes.keys()].toSorted().values().flatMap(foreignAsnsOf).next().value;
   if (foreign !== undefined) return foreign;
   if (config !== undefined && configSpecProblem(config) === undefined) return config.localASN;
-  return all.flatMap((one) => loadedOf(one).asn ?? [])[0];
+  return all.flatMap(loadedOf)[0]?.asn;
 }
 
 /** By host, the ASN of its source. Undefined = it must be in no source for now. */
@@ -208,7 +186,6 @@ function membersOf(state: State, usual: number, conflicting: Conflicting): Membe
     .values()
     .filter(({ object, desired }) => object === FRR && desired === 'present');
   const asnsOf = asnLookup(state, [...decided, ...state.objectsOf(FRR)]);
-  const hasConflict = conflictLookup(state);
   const [observed, coming] = [observedSources(state), comingSources(state)];
   const areOldCopiesGone = areCopiesCurrent(state);
   const advertising = new Set(Iterator.from(state.copies.all()).map(({ node }) => node));
@@ -217,7 +194,7 @@ function membersOf(state: State, usual: number, conflicting: Conflicting): Membe
       all.find((source) => source.has(hostOf(state, node)))?.asn;
     const [current, stored] = [asnIn(coming), asnIn(observed)];
     const [loaded, second] = asnsOf(node);
-    if (second !== undefined || hasConflict(node))
+    if (second !== undefined || state.frrFailures.get(node) === 'lastConversionResult')
       return conflicting === 'stay' && current === stored ? current : undefined;
     // A move brings NAT for a moment, so a node stays where it is unless it needs another ASN.
     const wanted = loaded ?? state.requestedAsns.get(node) ?? current ?? usual;

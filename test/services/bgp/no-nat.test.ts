@@ -137,19 +137,14 @@ describe('a pod of a routed Layer2 network keeps its address', () => {
     assert.match(cluster.message(KEPT, 'prod'), /^pods on broken have NAT/);
   });
 
-  it('on a node whose FRR lacks a Secret, also when the source is rewritten', async () => {
-    const cluster = await site();
-    putMetalLB(cluster, 'plain', 65_001);
-    const { spec = '' } = cluster.object('FRRConfiguration', 'metallb-plain') ?? {};
-    const withSecret = spec.replace('"asn":64701', '"asn":64701,"passwordSecret":{"name":"gone"}');
-    cluster.put('FRRConfiguration', 'metallb-plain', { spec: withSecret });
-    await cluster.rest();
-    cluster.secrets.delete('gone');
-    await cluster.rest();
-    await cluster.pass(MINUTE);
-    putMetalLB(cluster.addNode('other', 'z'), 'other');
-    await cluster.rest();
-    assert.deepEqual([natIn(cluster, PROD), cluster.denied], [[], []]);
+  it('on the other nodes, if the only object of one node is invalid', async () => {
+    const cluster = await BgpBench.ready('ab');
+    putMetalLB(cluster.addNode('plain', 'z').addNode('broken', 'z'), 'broken');
+    const { spec = '' } = cluster.object('FRRConfiguration', 'metallb-broken') ?? {};
+    const withoutKeepalive = spec.replace('"asn":64701', '"asn":64701,"holdTime":"9s"');
+    cluster.put('FRRConfiguration', 'metallb-broken', { spec: withoutKeepalive });
+    await cluster.namespace('app', 'prod').routing(givenRouting()).rest();
+    assert.deepEqual([natIn(cluster, PROD), cluster.denied], [['broken'], []]);
   });
 
   it('in a referenced network, also beside one with EVPN or Layer3', async () => {
