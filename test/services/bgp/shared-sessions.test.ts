@@ -239,7 +239,8 @@ describe('graceful restart in the object of someone else', () => {
     const [neighbor] = readFrrSpec({ bgp: { routers: [{ neighbors: [{}] }] } }).neighbors;
     const compared = [...Object.keys(neighbor?.session ?? {}), 'dynamicASN'];
     const identifying = ['address', 'interface'];
-    const merged = ['toAdvertise', 'toReceive'];
+    // frr-k8s takes the union of these, so another object takes nothing from a session of Sluice.
+    const merged = ['toAdvertise', 'toReceive', 'addressFamilies', 'allowAsIn'];
     const ignored = ['disableMP'];
     const known = new Set([...compared, ...identifying, ...merged, ...ignored]);
     const others = Object.keys(fields).filter((field) => !known.has(field));
