@@ -25,12 +25,12 @@ const groups: Readonly<Record<string, readonly string[]>> = {
 };
 
 describe('Sluice that assists with node pools', function () {
+  if (!tested.obeysSelectors) return;
   this.timeout(240_000);
   steps();
   let site: Site;
 
-  before(async function () {
-    if (!tested.obeysSelectors) this.skip();
+  before(async () => {
     site = await Site.open({
       way: 'assist',
       nodes: {

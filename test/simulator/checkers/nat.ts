@@ -1,5 +1,6 @@
 /** The pods of a routed Layer2 network keep their address, by the rule of the stand-in's nodes. */
 import { ADVERTISEMENTS, FRR_CONFIGURATIONS, ROUTINGS } from '../../../core/kinds.ts';
+import { releaseOf } from '../../../dev/emulators/built-in/releases.ts';
 import { ADVERTISED_BY, type Network } from '../../../dev/emulators/ovnk/objects.ts';
 import type { Checker } from '../checker.ts';
 import { cudnOf, isLive, metaOf, networkOf, specOf, statusOf } from '../routing/truth.ts';
@@ -32,7 +33,10 @@ export const noNatAtLast = (): Checker => ({
   finally: natOfReadyRoutings,
 });
 
-/** Only a router that changes its local ASN may have NAT for a moment (ADR 86). */
+/**
+ * Only a router that changes its local ASN may have NAT for a moment (ADR 86). Older releases get
+ * no further copies, so they have NAT while no router has routes.
+ */
 export function rolloutsCauseNoNat(): Checker {
   const name = 'anytime-no-nat';
   const asns = new Set<number>();
@@ -41,6 +45,7 @@ export function rolloutsCauseNoNat(): Checker {
     name,
     onChange: (state, { collection, type, object }) => {
       if (!collection.endsWith('/frrconfigurations')) return;
+      if (!releaseOf(state.external?.ovnk.release).servesEachNode) return;
       asns.add(specOf(object).bgp?.routers?.[0]?.asn);
       const node = metaOf(object).annotations?.[ADVERTISED_BY]?.split('/')[2];
       if (node === undefined) return;
