@@ -1,4 +1,4 @@
-/** Assist with node pools, beside a controller that obeys `egressNodeSelector`. */
+/** Assist with node pools, which a controller has from 1.5 on. */
 import assert from 'node:assert/strict';
 import { openCluster } from '../../adapters/kubernetes/cluster.ts';
 import { kubeconfig } from '../../adapters/kubernetes/kubeconfig.ts';
@@ -23,6 +23,29 @@ const groups: Readonly<Record<string, readonly string[]>> = {
   '10.0.2.': ['s1', 's2'],
   '10.0.3.': ['e1', 'e2', 's1'],
 };
+
+describe('Sluice that assists a release without node pools', function () {
+  if (tested.obeysSelectors) return;
+  this.timeout(240_000);
+
+  it('drains by the egress label alone, also for a selector with the line', async () => {
+    const labels = { ...bank, ...assignable };
+    const site = await Site.open({ way: 'assist', nodes: { a: labels, b: labels } });
+    try {
+      await site.requestIn({ matchLabels: bank, matchExpressions: [AVOID_LINE] }, 'e', [
+        '10.0.1.1',
+      ]);
+      await site.untilPlaced();
+      await site.install();
+      const host = site.placements.get('10.0.1.1') ?? '';
+      await site.api.patch(`${nodes}/${host}`, { metadata: { annotations: { [DRAIN]: 'true' } } });
+      await site.untilPlaced(host);
+      assert.equal(site.nodes.objects.get(host)?.metadata.labels?.[AVOID], undefined);
+    } finally {
+      await site.stop();
+    }
+  });
+});
 
 describe('Sluice that assists with node pools', function () {
   if (!tested.obeysSelectors) return;
