@@ -65,6 +65,13 @@ rules:
   - apiGroups: [frrk8s.metallb.io]
     resources: [frrnodestates]
     verbs: [list]
+  # Whether another client wants another local ASN.
+  - apiGroups: [frrk8s.metallb.io]
+    resources: [frrconfigurations]
+    verbs: [list]
+  - apiGroups: [metallb.io]
+    resources: [bgppeers]
+    verbs: [list]
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
