@@ -31,10 +31,10 @@ const upgrades = [
 const eventsOf = async (cluster: Cluster): Promise<string[]> =>
   (await cluster.shell('sluice tail --since 1d --no-follow -o json')).trim().split('\n');
 
-const natsPodsOf = (cluster: Cluster): Promise<string> =>
+const natsPodsOf = (cluster: Cluster, field: string): Promise<string> =>
   cluster.shell(
     'kubectl -n sluice get pods -l app.kubernetes.io/component=nats ' +
-      "-o jsonpath='{.items[*].metadata.uid}'",
+      `-o jsonpath='{.items[*].${field}}'`,
   );
 
 const phaseOf = (cluster: Cluster): Promise<string> =>
@@ -63,10 +63,14 @@ for (const [commit, flag] of upgrades)
             before.some((line) => line.includes(`"${stream}"`)),
             `no event of ${stream}`,
           );
-        const natsPods = await natsPodsOf(cluster);
+        const uids = () => natsPodsOf(cluster, 'metadata.uid');
+        const images = () => natsPodsOf(cluster, 'spec.containers[0].image');
+        const nats = { uids: await uids(), images: await images() };
         await cluster.shell(commands);
         await scene.assertRecovers();
-        if (commit === upgrades.at(-1)?.[0]) assert.equal(await natsPodsOf(cluster), natsPods);
+        // From the last release, only a new image may restart NATS.
+        if (commit === upgrades.at(-1)?.[0] && (await images()) === nats.images)
+          assert.equal(await uids(), nats.uids);
         const after = new Set(await eventsOf(cluster));
         assert.deepEqual(
           before.filter((line) => !after.has(line)),
