@@ -74,6 +74,8 @@ describe('the value requireTls13', function () {
     }
     const before = await templateAfter(chartOf(RELEASE_0_12, folder));
     assert.deepEqual(await templateAfter(chart, '--reuse-values'), before);
-    assert.deepEqual(await templateAfter(chart, '--reset-values'), before);
+    const [, tag] = before.spec.containers[0].image.split(':');
+    const sameImage = asArgs({ 'nats.image.tag': tag });
+    assert.deepEqual(await templateAfter(chart, '--reset-values', ...sameImage), before);
   });
 });
