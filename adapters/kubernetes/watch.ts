@@ -290,19 +290,18 @@ const editorsOf = (value: unknown): readonly unknown[] =>
 
 /**
  * Undefined when it has no name, uid or version. `managedFields` are deleted: they can be larger
- * than all the rest, and readers of lists need them only as the trace of a hidden selector.
+ * than all the rest, and readers of lists need them only for the selector of an EgressIP.
  */
 export function kubeObject(value: unknown): KubeObject | undefined {
   const metadata = property(value, 'metadata');
   for (const key of ['name', 'uid', 'resourceVersion']) {
     if (textOf(property(metadata, key)) === '') return undefined;
   }
-  if (!hidesSelector(value)) delete (metadata as Record<string, unknown>)['managedFields'];
+  if (!hasSelectorWriter(value)) delete (metadata as Record<string, unknown>)['managedFields'];
   return value as KubeObject;
 }
 
-/** A client has written `egressNodeSelector`, but the CRD no longer has that field (ADR 52). */
-const hidesSelector = (value: unknown): boolean =>
+/** The writer shows which tool owns the selector, or that the CRD hides it (ADR 52). */
+const hasSelectorWriter = (value: unknown): boolean =>
   property(value, 'spec', 'egressIPs') !== undefined &&
-  property(value, 'spec', 'egressNodeSelector') === undefined &&
   managerOf(value as KubeObject, ['spec', 'egressNodeSelector']) !== '';
