@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseYamlDocuments } from '../adapters/yaml.ts';
-import { EGRESS_ASSIGNABLE, type Labels } from '../core/annotations.ts';
+import { EGRESS_ASSIGNABLE, EGRESS_NODE_SELECTOR, type Labels } from '../core/annotations.ts';
 import { HealthAgent } from './emulators/health-agent.ts';
 import type { Machine } from './emulators/https.ts';
 import { rangeObject } from './cluster/claim-objects.ts';
@@ -85,9 +85,23 @@ function sampleNode(number: number, labels: Labels, machine: Machine | undefined
 }
 
 /** Creates the objects of the first example. */
-export async function createTenants(api: Api): Promise<void> {
+export async function createTenants(api: Api, way: Way): Promise<void> {
   const text = readFileSync(join(repository, 'examples', 'two-tenants.yaml'), 'utf8');
-  for (const { value } of parseYamlDocuments(text)) await api.apply(value as ApiObject);
+  for (const { value } of parseYamlDocuments(text)) {
+    const object = value as ApiObject;
+    const isAnnotated = way === 'pools' && object.kind === 'EgressIP';
+    await api.apply(isAnnotated ? withAnnotation(object) : object);
+  }
+}
+
+/** The way `pools` is for releases whose CRD has no selector, so an annotation carries it. */
+function withAnnotation(egressIP: ApiObject): ApiObject {
+  const { egressNodeSelector, ...spec } = egressIP['spec'] as {
+    egressNodeSelector: { matchLabels: Labels };
+  };
+  const terms = Object.entries(egressNodeSelector.matchLabels).map((term) => term.join('='));
+  const annotations = { [EGRESS_NODE_SELECTOR]: terms.join() };
+  return { ...egressIP, metadata: { ...egressIP.metadata, annotations }, spec };
 }
 
 /** Creates the range `sample`, from which every namespace may claim. */

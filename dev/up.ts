@@ -83,7 +83,7 @@ async function up(settings: Settings, started: { stop(): Promise<void> }[]): Pro
     const sample = { probePort, machines: aws?.machines ?? [], way: settings.way };
     started.push(await startSample(plane.api, sample));
     await createRange(plane.api);
-    if (settings.way !== 'pools') await createTenants(plane.api);
+    if (settings.way !== 'pools') await createTenants(plane.api, settings.way);
   }
   say('starting the components');
   const services = await startServices({
@@ -93,7 +93,7 @@ async function up(settings: Settings, started: { stop(): Promise<void> }[]): Pro
   started.push(services);
   await services.ready(readyMs, say);
   // Without the chart's policy, the built-in controller would erase the annotation of the pool.
-  if (settings.sample && settings.way === 'pools') await createTenants(plane.api);
+  if (settings.sample && settings.way === 'pools') await createTenants(plane.api, settings.way);
   const all = { ...env, ...processIds(services) };
   if (settings.run === '') return announce(settings, plane, all);
   const status = await runCommand('RUN', settings.run, all);
