@@ -30,7 +30,8 @@ describe('Sluice that assists a release without node pools', function () {
 
   it('drains by the egress label alone, also for a selector with the line', async () => {
     const labels = { ...bank, ...assignable };
-    const site = await Site.open({ way: 'assist', nodes: { a: labels, b: labels } });
+    const pool = { a: labels, b: labels };
+    const site = await Site.open({ way: 'assist', nodes: pool, builtInProbes: false });
     try {
       await site.requestIn({ matchLabels: bank, matchExpressions: [AVOID_LINE] }, 'e', [
         '10.0.1.1',
