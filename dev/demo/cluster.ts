@@ -59,6 +59,6 @@ async function addNode(cluster: DemoCluster, name: string, tier: string): Promis
     [PRIMARY_IFADDR]: JSON.stringify({ ipv4: `${host}/16` }),
     [HOST_CIDRS]: JSON.stringify([`${host}/16`, `10.0.0.${number}/16`]),
   };
-  await cluster.node(name, { labels: { tier }, annotations });
+  await cluster.node(name, { labels: { tier, 'kubernetes.io/hostname': name }, annotations });
   return host;
 }
