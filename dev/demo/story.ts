@@ -1,5 +1,6 @@
 /** Which events of a step the demo prints: what Sluice changed, and the result. */
 import type { Event } from '../../core/events/event.ts';
+import { NO_NAT_SHARED } from '../../core/routing/no-nat.ts';
 
 /** An event of `sluice tail -o json`, with its subject in NATS. */
 export interface LogLine {
@@ -53,6 +54,8 @@ function sortOf(event: Event): string | undefined {
       return `decisions on ${event.name}`;
     case 'ObjectPublished':
       if (event.wrote === '' || event.failing !== '') return undefined;
+      // The routing's result covers the objects that keep NAT off.
+      if (event.name.startsWith(NO_NAT_SHARED)) return undefined;
       return `${event.object} objects ${event.wrote}d`;
     case 'PeerChanged':
       return event.result === 'done' ? `peers ${peerVerbs[event.change]}` : undefined;
