@@ -16,7 +16,13 @@ const config = (summary: string): LogLine =>
   line('cudnbgpconfig/cluster', summary, { kind: 'BgpConfigDecided' });
 
 const frr = (summary: string, wrote: string, failing = ''): LogLine =>
-  line('frr/a', summary, { kind: 'ObjectPublished', object: 'FRRConfiguration', wrote, failing });
+  line('frr/a', summary, {
+    kind: 'ObjectPublished',
+    object: 'FRRConfiguration',
+    name: 'a',
+    wrote,
+    failing,
+  });
 
 const peer = (name: string, change: string, result = 'done'): LogLine =>
   line(`peer/${name}`, change, { kind: 'PeerChanged', change, result });
