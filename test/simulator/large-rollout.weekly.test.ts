@@ -13,7 +13,7 @@ describe('a new hold time for 100 routers outside a cloud', function () {
   it('is in force within 30 minutes, while three quarters of them keep routing', async () => {
     const routers = Array.from({ length: 100 }, (_, index) => `n${index + 21}`);
     const usual = planOf(FIRST_ROLLOUT_SEED + 3);
-    const shape = { ...usual.shape, routers, probing: 'off', hasLayer3: false } as const;
+    const shape = { ...usual.shape, routers, probing: 'grpc', hasLayer3: false } as const;
     playGlobals();
     const state = new Simulation({ ...usual, shape, steps: [] }, [lastPath()], () => {});
     assert.equal(state.external?.frr.pollMs, 120_000);

@@ -115,7 +115,9 @@ export function hasPathJustFailed(state: Simulation): boolean {
   const { nowMs } = state.scheduler;
   const cutMs =
     stepsSoFar(state).findLast(({ kind }) => kind === 'sessions cut')?.atMs ?? -Infinity;
-  const noticeMs = state.shape.probing === 'off' ? NOT_READY_AFTER_MS : MAX_PROBING_MS;
-  const knownMs = Math.max(administratorOf(state).fleet.lostMs + noticeMs, cutMs + POLL_MS);
+  const { fleet, dead } = administratorOf(state);
+  const isProbed = state.shape.probing !== 'off' && dead.isDisjointFrom(state.ports.hidden);
+  const noticeMs = isProbed ? MAX_PROBING_MS : NOT_READY_AFTER_MS;
+  const knownMs = Math.max(fleet.lostMs + noticeMs, cutMs + POLL_MS);
   return nowMs <= knownMs + IN_FLIGHT_MS;
 }

@@ -127,6 +127,10 @@ export class Administrator {
         return [...this.dead].map((name) => fleet.powerOn(name)).join();
       case 'router reboots':
         return fleet.reboot(draw.one([...routers, ...this.drained]), draw.between(20_000, 120_000));
+      case 'router drops out':
+        return fleet.dropOut(draw.one(routers), draw.between(2_000, 20_000));
+      case 'routers hidden':
+        return this.#hide(draw);
       case 'router added':
         return fleet.boot(zoneOf(draw.one(routers)), this.settings.pool);
       case 'old router deleted':
@@ -186,6 +190,13 @@ export class Administrator {
     this.#serverIDs.set(name, id);
     if (name === 'without endpoints') return;
     for (const { subnetId } of made.endpoints) region.endpoint(id, subnetId);
+  }
+
+  /** The rule hides one router, or its whole rack. */
+  #hide(draw: Draw): string {
+    const chosen = draw.one(this.routers);
+    const rack = this.routers.filter((node) => zoneOf(node) === zoneOf(chosen));
+    return this.fleet.hide(draw.chance(0.5) ? rack : [chosen]);
   }
 
   /** This ends a replacement: the zone has a second router. */

@@ -101,6 +101,19 @@ export class Fleet {
     return this.powerOff(name);
   }
 
+  /** The node misses its probes. It stays Ready, and its sessions outlast that. */
+  dropOut(name: string, ms: number): string {
+    const { ports, scheduler } = this.#state;
+    const outage = { from: scheduler.nowMs, to: scheduler.nowMs + ms };
+    return ports.interrupt(name, [outage]) ? `${name} for ${ms} ms` : '';
+  }
+
+  /** A new firewall rule keeps the watcher from these nodes for good. */
+  hide(names: readonly string[]): string {
+    for (const name of names) this.#state.ports.hidden.add(name);
+    return names.join();
+  }
+
   delete(name: string): string {
     this.lostMs = this.#state.scheduler.nowMs;
     for (const known of [this.pools, this.dead, this.#withoutPower]) known.delete(name);

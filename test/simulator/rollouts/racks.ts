@@ -21,7 +21,7 @@ export async function routedRacks(
   { waits = {}, bfd = false }: { waits?: Shape['waits']; bfd?: boolean } = {},
 ) {
   const usual = planOf(FIRST_ROLLOUT_SEED + 3);
-  const plain = { probing: 'off', hasLayer3: false, hasIPv6: false } as const;
+  const plain = { probing: 'grpc', hasLayer3: false, hasIPv6: false } as const;
   const shape = { ...usual.shape, ...plain, routers, routing, waits };
   playGlobals();
   const state = new Simulation({ ...usual, shape, steps: [] }, [], () => {});
@@ -34,6 +34,7 @@ export async function routedRacks(
   const correct = { ...administrator.settings, zones, bfd };
   administrator.settings = correct;
   state.begin();
+  for (const name of routers) state.ports.setReachable(name, true);
   await state.run(420_000);
   const applied = (): Condition =>
     statusOf(configOf(state)).conditions.find(

@@ -19,6 +19,8 @@ const rolloutSteps = [
   'router dies',
   'routers return',
   'router reboots',
+  'router drops out',
+  'routers hidden',
   'router added',
   'old router deleted',
   'sessions cut',
@@ -83,6 +85,19 @@ function mistypedRawBefore(steps: readonly Step[], draw: Draw): readonly Step[] 
   return [{ kind: MISTYPED_RAW, afterMs, seed: draw.between(1, 2 ** 31 - 1) }];
 }
 
+/** Missed probes come shortly before a step, or while its effects last. */
+function missedProbesAround(steps: readonly Step[], startMs: number, draw: Draw): readonly Step[] {
+  const dropouts = Array.from(
+    { length: draw.one([0, 0, 1, 3]) },
+    () => 'router drops out' as const,
+  );
+  const hiding = draw.chance(0.25) ? (['routers hidden'] as const) : [];
+  return [...dropouts, ...hiding].map((kind) => {
+    const nearMs = draw.one(steps).afterMs + draw.one([-1, 1]) * pauseMs(draw);
+    return { kind, afterMs: Math.max(startMs, nearMs), seed: draw.between(1, 2 ** 31 - 1) };
+  });
+}
+
 export function rolloutsOf(seed: number, usual: Shape, draw: Draw): Plan {
   const routing = routingOf(seed);
   const steps: Step[] = [];
@@ -117,6 +132,7 @@ export function rolloutsOf(seed: number, usual: Shape, draw: Draw): Plan {
   for (let faults = draw.one([0, 0, 1, 3]); faults > 0; faults--)
     add(draw.one(usualOutages), anyMs());
   steps.push(...mistypedRawBefore(steps, drawFor(seed, 'raw lines')));
+  steps.push(...missedProbesAround(steps, START_MS[routing], drawFor(seed, 'missed probes')));
   steps.sort((a, b) => a.afterMs - b.afterMs);
   const routers = routersOf(draw);
   const shape: Shape = {

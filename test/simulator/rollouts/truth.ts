@@ -85,14 +85,19 @@ export function stepsSoFar(
     .filter(({ atMs }) => atMs <= untilMs);
 }
 
-/** OVN-Kubernetes updates no route while a router boots. */
-const outageMsOf = (kind: Step['kind']) =>
-  kind === 'router added' ? BOOT_MS : outagesMs.get(kind);
+const delaysMs: ReadonlyMap<Step['kind'], number> = new Map([
+  ...outagesMs,
+  // OVN-Kubernetes updates no route while a router boots.
+  ['router added', BOOT_MS],
+  // A silent router may be dead until it has stayed Ready for five minutes.
+  ['routers hidden', 315_000],
+  ['router drops out', 25_000],
+]);
 
 /** When all faults are over that have begun until then. */
 export function outageEndMs(state: Simulation, untilMs?: number): number {
   const ends = stepsSoFar(state, untilMs).map(
-    ({ kind, atMs }) => atMs + (outageMsOf(kind) ?? -atMs),
+    ({ kind, atMs }) => atMs + (delaysMs.get(kind) ?? -atMs),
   );
   return Math.max(0, ...ends);
 }

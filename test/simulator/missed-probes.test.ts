@@ -1,0 +1,114 @@
+/** Routers that miss their probes during edits and drains, judged by each neighbor's table. */
+import assert from 'node:assert/strict';
+import { EGRESSIPS } from '../../core/kinds.ts';
+import { FIRST, type Racks, routedRacks, SECOND } from './rollouts/racks.ts';
+import { isCurrent } from './rollouts/truth.ts';
+import { neighborsOf } from './routing/objects.ts';
+import { configOf, statusOf } from './routing/truth.ts';
+
+const TWO_RACKS = ['n1', 'n2', 'n4', 'n5'];
+const OTHER_RACK = neighborsOf('b');
+
+const editFirstRack = (racks: Racks, change: object, more: object = {}) =>
+  racks.edit({ zones: racks.zones.with(0, { ...racks.zones[0]!, ...change }), ...more });
+
+const drain = ({ fleet }: Racks, node: string) =>
+  fleet.patch(node, { metadata: { annotations: { 'sluice.dev/drain': 'true' } } });
+
+const mishaps = {
+  'a dropout of 2.5 s': ({ fleet }: Racks, node: string) => fleet.dropOut(node, 2_500),
+  'a reboot': ({ fleet }: Racks, node: string) => fleet.reboot(node, 90_000),
+  'its deletion': ({ fleet }: Racks, node: string) => fleet.delete(node),
+  'a firewall that hides it': ({ fleet }: Racks, node: string) => fleet.hide([node]),
+};
+
+describe('an edit that has stopped at a router', () => {
+  for (const [mishap, hit] of Object.entries(mishaps)) {
+    it(`stays stopped through ${mishap}, beside a rack without the edit`, async () => {
+      const racks = await routedRacks(TWO_RACKS);
+      editFirstRack(racks, { remoteASN: 64_521 });
+      await racks.pass(5);
+      assert.equal(racks.hops(FIRST), 'n4');
+      hit(racks, 'n1');
+      assert.equal(await racks.outageSeconds(13), 0);
+    });
+
+    it(`stays stopped through ${mishap}, beside a rack that accepts the edit`, async () => {
+      const racks = await routedRacks(TWO_RACKS);
+      for (const neighbor of OTHER_RACK) racks.external.expectedAsns.set(neighbor, 65_001);
+      racks.edit({ localASN: 65_010 });
+      await racks.pass(6);
+      assert.deepEqual([racks.hops(FIRST), racks.hops(OTHER_RACK[0]!)], ['n1,n4', 'n5']);
+      hit(racks, 'n2');
+      assert.equal(await racks.outageSeconds(13, [...OTHER_RACK]), 0);
+    });
+  }
+});
+
+describe('a correct edit of all racks', () => {
+  it('goes on when its first router dies', async () => {
+    const racks = await routedRacks(TWO_RACKS);
+    racks.edit({ holdSeconds: 60 });
+    while (racks.hops(FIRST).includes('n1')) await racks.state.run(500);
+    racks.fleet.powerOff('n1');
+    await racks.pass(20);
+    assert.ok(['n2', 'n4', 'n5'].every((node) => isCurrent(racks.state, node)));
+  });
+});
+
+describe('routers that a firewall begins to hide from the watcher', () => hiddenRouters(false));
+describe('such routers that are also egress nodes', () => hiddenRouters(true));
+
+function hiddenRouters(areEgressNodes: boolean) {
+  const hidden = async (nodes: readonly string[], minutes: number) => {
+    const racks = await routedRacks(TWO_RACKS);
+    const spec = { egressIPs: ['10.0.0.100'], namespaceSelector: {}, egressNodeSelector: {} };
+    if (areEgressNodes) racks.state.server.set(EGRESSIPS, 'web', { spec });
+    await racks.pass(0.25);
+    racks.fleet.hide(nodes);
+    await racks.pass(minutes);
+    return racks;
+  };
+
+  for (const minutes of [0.25, 6]) {
+    it(`stop a typo at the first of them, ${minutes} minutes later`, async () => {
+      const racks = await hidden(['n1', 'n4'], minutes);
+      editFirstRack(racks, { remoteASN: 64_521 });
+      assert.equal(await racks.outageSeconds(12), 0);
+      assert.equal(racks.applied().reason, 'RolloutStopped');
+    });
+
+    it(`keep one route if both are drained ${minutes} minutes later`, async () => {
+      const racks = await hidden(['n1', 'n4'], minutes);
+      for (const node of ['n1', 'n4']) drain(racks, node);
+      assert.equal(await racks.outageSeconds(7), 0);
+      assert.deepEqual([racks.hops(FIRST), racks.hops(SECOND)], ['n4', 'n4']);
+    });
+  }
+
+  it('take a correct edit without a loss', async () => {
+    const racks = await hidden(['n1', 'n4'], 0.25);
+    racks.edit({ holdSeconds: 60 });
+    assert.equal(await racks.outageSeconds(12), 0);
+    racks.assertFinished();
+  });
+
+  it('let their partner be drained, also after a restart of each component', async () => {
+    const racks = await hidden(['n1'], 0.25);
+    drain(racks, 'n4');
+    assert.equal(await racks.outageSeconds(6), 0);
+    assert.equal(racks.hops(FIRST), 'n1');
+    for (const name of ['watcher', 'bgp'] as const) racks.state.processes.kill(name);
+    await racks.pass(2);
+    assert.deepEqual([racks.hops(FIRST), statusOf(configOf(racks.state)).phase], ['n1', 'Ready']);
+  });
+
+  it('give the routes back to a drained partner when they die', async () => {
+    const racks = await hidden(['n1'], 6);
+    drain(racks, 'n4');
+    await racks.pass(2);
+    racks.fleet.powerOff('n1');
+    await racks.pass(1.5);
+    assert.equal(racks.hops(FIRST), 'n4');
+  });
+}
