@@ -29,7 +29,7 @@ export interface Kind {
   /** It is a step of an ordinary change and ends by itself, so a plan does not report it. */
   readonly passes?: true;
   /** A node cannot do its work. A question about that node fails, even if this is a warning. */
-  readonly disablesNode?: true;
+  readonly disablesNode?: boolean;
   /** The log may be wrong about any object, so each question fails. */
   readonly concernsAll?: true;
   /** It also harms those pods of its EgressIP that it does not name. */

@@ -14,7 +14,9 @@ import {
   wrongRouters,
 } from '../bgp.ts';
 import type { State } from '../../services/bgp/state/state.ts';
+import { downForAll } from '../router-sessions.ts';
 import type { Snapshot } from '../snapshot.ts';
+import { keptRouteProblems } from './kept-routes.ts';
 import type { Kind, Problem } from './problem.ts';
 
 const SESSION_DOWN: Kind = {
@@ -27,6 +29,9 @@ const SESSION_DOWN: Kind = {
 
 /** A new session is reported only after FRR has got its configuration. */
 const SESSION_MISSING: Kind = { ...SESSION_DOWN, reason: 'SessionNotReported', passes: true };
+
+/** No router reaches the neighbor, so the node is not at fault. */
+const NEIGHBOR_DOWN: Kind = { ...SESSION_DOWN, disablesNode: false };
 
 const ROUTER_UNREACHABLE: Kind = {
   reason: 'RouterUnreachable',
@@ -51,6 +56,7 @@ export function routingProblems(snapshot: Snapshot): readonly Problem[] {
     ),
     ...(config === undefined ? [] : sessionProblems(snapshot.bgp, config)),
     ...(config === undefined ? [] : unreachableRouters(snapshot.bgp, config, routings)),
+    ...keptRouteProblems(snapshot, config),
   ];
 }
 
@@ -149,7 +155,7 @@ function unreachableRouters(
       kind: ROUTER_UNREACHABLE,
       object,
       cause: `${object} may lose the traffic that enters at an unreachable router: ${names}`,
-      remedy: 'repair ovnkube-node on that router, or drain it',
+      remedy: 'repair ovnkube-node on that router, let the probes reach it, or drain it',
     }));
 }
 
@@ -160,6 +166,15 @@ function whyStale({ notReady, unreachable }: State, node: string): string {
 
 function sessionProblems(cluster: State, config: ConfigView): readonly Problem[] {
   const own = `${configTopic(config)}/cluster`;
+  const all = config.zones.flatMap(({ sessions }) => sessions).filter(({ node }) => node !== '');
+  const served = new Set(
+    all
+      .filter(({ state }) => state === 'established' || !config.sessionsReported)
+      .map(({ address }) => address),
+  );
+  const isExcused = downForAll(
+    all.map(({ node, address: neighbor, state }) => ({ node, neighbor, state })),
+  );
   return config.zones
     .flatMap(({ zone, sessions }) => {
       const working = sessions.filter(({ state }) => state === 'established');
@@ -169,17 +184,19 @@ function sessionProblems(cluster: State, config: ConfigView): readonly Problem[]
     .filter(({ state }) =>
       config.sessionsReported ? state !== 'established' : state === 'no-node',
     )
+    .filter(({ node, address }) => node !== '' || !served.has(address))
     .map(({ node, address, state, bgp, zone, neighbors }): Problem => {
       const reported = state === 'down' ? `down (state ${bgp})` : 'not reported';
       const how = state === 'stale' ? `unknown: ${whyStale(cluster, node)}` : reported;
       const isZoneDown = neighbors.size === 0;
       const isNodeDown = cluster.notReady.has(node) || cluster.unreachable.has(node);
+      const kindOfDown = isExcused(node, address) ? NEIGHBOR_DOWN : SESSION_DOWN;
       const side = neighbors.has(address) ? `on ${node}` : `with ${address}`;
       return {
         sharedCause: `BGP is not established ${isZoneDown ? `in ${zone}` : side}`,
         ...(isZoneDown && { root: own }),
         ...(isNodeDown && { root: `node/${node}` }),
-        kind: state === 'missing' ? SESSION_MISSING : SESSION_DOWN,
+        kind: state === 'missing' ? SESSION_MISSING : kindOfDown,
         object: node === '' ? own : `node/${node}`,
         address,
         nodes: node === '' ? [] : [node],

@@ -2,6 +2,7 @@
 import { unconfirmedOf } from '../../analysis/account.ts';
 import { type NodeReport, nodeReports } from '../../analysis/nodes.ts';
 import { nodeVerdicts, problemsOf } from '../../analysis/problems.ts';
+import { handWrittenRouters } from '../../analysis/router-sessions.ts';
 import type { Settings } from '../../analysis/snapshot.ts';
 import { didYouMean } from '../../core/names.ts';
 import { describeDrain } from '../../core/node-annotations.ts';
@@ -27,12 +28,14 @@ export async function nodes(log: Readable, ask: NodesAsk, terminal: Terminal): P
   const assigner = ask.output === 'json' ? undefined : terminal.assignerAnswer;
   const snapshot = await readAboutNodes(log, ask.settings, terminal.signal, assigner);
   requireListed(snapshot);
-  const all = nodeReports(snapshot);
+  const byHand = handWrittenRouters(snapshot, ask.names);
+  const all = nodeReports(snapshot, byHand);
   const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);
   for (const name of ask.names) requireNode(all, name);
   const chosen = all.filter(({ node }) => ask.names.length === 0 || ask.names.includes(node));
   const shown = unconfirmed === '' ? chosen : chosen.map((node) => doubted(node, unconfirmed));
-  const isFine = nodeVerdicts(problemsOf(snapshot, terminal.nowMs(), terminal));
+  const works = nodeVerdicts(problemsOf(snapshot, terminal.nowMs(), terminal));
+  const isFine = (node: string): boolean => works(node) && !byHand.get(node)?.problem;
   if (ask.output === 'json') writeJson(terminal, shown, 2);
   else terminal.out(textOf(shown, isFine, ask.rows, terminal));
   return unconfirmed === '' && chosen.every(({ node }) => isFine(node)) ? exit.fine : exit.notFine;

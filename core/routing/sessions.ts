@@ -82,11 +82,17 @@ function remoteASNsIn(facts: RoutingFacts): ReadonlyMap<string, number> {
 }
 
 /**
- * The nodes with a ready pod of frr-k8s. That of a node which is down still looks ready a while.
+ * The nodes that may still carry traffic: Kubernetes calls them and their pod of frr-k8s ready. The
+ * pod of a node that is down still looks ready for a while.
  */
-export function readyNodes(facts: RoutingFacts): ReadonlySet<string> {
-  const isAlive = (node: string): boolean =>
-    !facts.notReady.has(node) && !facts.stoppedAnswering.has(node);
-  const ready = [...facts.pods.values()].filter((pod) => pod.ready && isAlive(pod.node));
+export function possiblyRunningNodes(facts: RoutingFacts): ReadonlySet<string> {
+  const ready = facts.pods.values().filter((pod) => pod.ready && !facts.notReady.has(pod.node));
   return new Set(ready.map(({ node }) => node));
 }
+
+/**
+ * The nodes that others can count on. One that has just fallen silent is not among them, although
+ * it may be only hidden from the watcher, and so have routes to lose.
+ */
+export const readyNodes = (facts: RoutingFacts): ReadonlySet<string> =>
+  possiblyRunningNodes(facts).difference(facts.stoppedAnswering);

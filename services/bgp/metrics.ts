@@ -1,6 +1,6 @@
 /** The metrics of BGP routing. */
 import type { Phase } from '../../core/events/bgp.ts';
-import { readyNodes } from '../../core/routing/paths.ts';
+import { possiblyRunningNodes } from '../../core/routing/sessions.ts';
 import type { Metric } from '../../core/service.ts';
 import { wasExcused } from './conditions/down-zones.ts';
 import { sessionsOf } from './conditions/sessions.ts';
@@ -16,7 +16,9 @@ export function bgpMetrics(state: State): readonly Metric[] {
 function sessionMetrics(state: State): readonly Metric[] {
   const config = state.config;
   const groups = (config && groupsOf(state, config)) ?? [];
-  return sessionsOf(state, groups, readyNodes(state)).flatMap(({ title, sessions, kept }) => {
+  // A silent router may be only hidden, and a dead one is NotReady before an alert would fire.
+  const running = possiblyRunningNodes(state);
+  return sessionsOf(state, groups, running).flatMap(({ title, sessions, kept }) => {
     const gauge = (name: string, help: string, value: number): Metric => ({
       name,
       help,

@@ -5,8 +5,10 @@ import { BgpBench } from '../services/bgp/bench.ts';
 import { advertisementsSpec, layer3, putNetwork } from '../services/bgp/networks.ts';
 import { allSessions } from '../services/bgp/ovnk.ts';
 import { changeNode, MINUTE } from '../services/bgp/routed.ts';
+import { ask } from './direct/ask.ts';
 import { drained, headroomOf, planned } from './router-answers.ts';
 import { benchOf, setDrain } from './router-sites.ts';
+import { logOf } from './stage.ts';
 
 const LAYER2 = { topology: 'Layer2', layer2: { role: 'Primary', subnets: ['10.60.0.0/16'] } };
 
@@ -41,6 +43,23 @@ const [ALL, NONE] = [true, false].map((isSafe) => [isSafe, isSafe, isSafe]);
 describe('a router of hand-written BGP', () => {
   it('can go beside a working one', async () => {
     assert.deepEqual(await verdicts(await routedByHand('ab')), ALL);
+  });
+
+  it('passes `sluice nodes` only while it has its sessions', async () => {
+    const bench = await routedByHand('ab');
+    const code = async () => {
+      await bench.rest();
+      await bench.pass(3 * MINUTE);
+      const { log, nowMs } = bench;
+      return (await ask(['nodes', 'worker-a'], { log: logOf(log), nowMs })).code;
+    };
+    assert.equal(await code(), 0);
+    bench.pod('worker-a', false);
+    assert.equal(await code(), 1);
+    bench.pod('worker-a', true);
+    assert.equal(await code(), 0);
+    bench.silentPeers.add('192.0.2.254');
+    assert.equal(await code(), 1);
   });
 
   it('cannot go as the only one', async () => {

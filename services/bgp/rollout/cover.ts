@@ -70,7 +70,9 @@ export function coverOf(
   if (suffices(candidates.all.filter(isOther))) return 'reported';
   const routers = scene.drafts.flatMap(({ nodes }) => [...nodes]);
   const isExpected = (other: string): boolean =>
-    scene.isRecent(other) || neighbors.some((peer) => scene.awaitsAnswer(other, peer));
+    scene.isRecent(other) ||
+    scene.mayRouteUnheard(other) ||
+    neighbors.some((peer) => scene.awaitsAnswer(other, peer));
   return routers.some(isExpected) ? 'expected' : 'none';
 }
 

@@ -14,6 +14,7 @@ import {
 import { hostOf } from '../../../core/routing/node-choice.ts';
 import { decidedOn, forWholeZone, ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import { type Path, readyNodes, reportedPaths } from '../../../core/routing/paths.ts';
+import { possiblyRunningNodes } from '../../../core/routing/sessions.ts';
 import type { Turn } from '../../../core/routing/turn-labels.ts';
 import type { PendingTimes } from '../state/condition.ts';
 import type { KeptZone } from '../groups/kept-zones.ts';
@@ -34,6 +35,8 @@ export class Scene {
   readonly foreign: ForeignObjects;
   readonly remedies: ConflictRemedies;
   readonly ready: ReadonlySet<string>;
+  /** These nodes miss their probes. They may be dead, or only hidden from the watcher. */
+  readonly silent: ReadonlySet<string>;
   readonly paths: readonly Path[];
   readonly #pathsByNode: ReadonlyMap<string, readonly Path[]>;
   readonly #reportsByNode: ReadonlyMap<string, readonly Session[]>;
@@ -54,6 +57,7 @@ export class Scene {
     this.foreign = new ForeignObjects(state);
     this.remedies = new ConflictRemedies(state, config, this.foreign);
     this.ready = readyNodes(state);
+    this.silent = possiblyRunningNodes(state).difference(this.ready);
     this.paths = reportedPaths(state);
     this.#pathsByNode = Map.groupBy(this.paths, ({ node }) => node);
     const reports = state.sessions.values().filter(({ vrf }) => vrf === '');
@@ -154,6 +158,11 @@ export class Scene {
   /** Whether such a session could give cover, which needs a Ready node. */
   isRecent(node: string): boolean {
     return this.ready.has(node) && this.mayBeUnreported(node);
+  }
+
+  /** Whether a silent node has sessions to lose, unless it is dead. */
+  mayRouteUnheard(node: string): boolean {
+    return this.silent.has(node) && (this.pathsOf(node).length > 0 || this.mayBeUnreported(node));
   }
 
   /** Whether the neighbor may yet accept a Ready node that has lately rebooted. */

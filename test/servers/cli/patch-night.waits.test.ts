@@ -45,6 +45,8 @@ describe('a patch night without a person', function () {
   /** FRR has not come back on these nodes yet. */
   const booting = new Set<string>();
   const cutOff = new Set<string>();
+  /** These neighbors answer no router. */
+  const down = new Set<string>();
 
   const hopsAt = (neighbor: string) =>
     system.frr
@@ -69,7 +71,8 @@ describe('a patch night without a person', function () {
       const isBooting = existsSync(join(folder, `booting-${name}`));
       booting[isBooting ? 'add' : 'delete'](name);
     }
-    for (const neighbor of NEIGHBORS) if (hopsAt(neighbor).length === 0) cutOff.add(neighbor);
+    for (const neighbor of NEIGHBORS)
+      if (hopsAt(neighbor).length === 0 && !down.has(neighbor)) cutOff.add(neighbor);
   }
 
   async function grantRole(): Promise<string> {
@@ -93,7 +96,8 @@ describe('a patch night without a person', function () {
 
   before(async () => {
     folder = temporaryFolder();
-    const answers = (session: { node: string }) => !booting.has(session.node);
+    const answers = (session: { node: string; peer: string }) =>
+      !booting.has(session.node) && !down.has(session.peer);
     system = await openBgpSystem({ nodes: false, frr: { answers, daemonSetUid: randomUUID() } });
     // kubectl drain spares the pods of frr-k8s if a DaemonSet has the name of their owner.
     await system.create(frrDaemonSet);
@@ -135,6 +139,31 @@ describe('a patch night without a person', function () {
     const { status, rebooted, text } = await night('a1 a2');
     assert.deepEqual([status, rebooted, booting.size], [0, ['a1', 'a2'], 0], text);
     assert.doesNotMatch(text, /forbidden/i);
+  });
+
+  it('runs to its end beside a neighbor that is down for all', async () => {
+    const [neighbor = ''] = NEIGHBORS;
+    down.add(neighbor);
+    await eventually('Sluice knows of it', {}, async () => {
+      const { out } = await sh('sluice nodes a1 a2');
+      return out.match(/1 of 2/g)?.length === 2;
+    });
+    const { status, rebooted, text } = await night('a1 a2');
+    down.clear();
+    await untilAllRoute();
+    cutOff.delete(neighbor);
+    await eventually(
+      'Sluice knows',
+      {},
+      async () => !/1 of 2/.test((await sh('sluice nodes')).out),
+    );
+    assert.deepEqual([status, rebooted], [0, ['a1', 'a2']], text);
+  });
+
+  it('reboots nothing if it could not tell when one of its nodes is back', async () => {
+    await system.create({ apiVersion: 'v1', kind: 'Node', metadata: { name: 'plain' } });
+    const { status, rebooted, text } = await night('a1 plain');
+    assert.deepEqual([status, rebooted], [1, []], text);
   });
 
   it('reboots at most one router of a rack when two loops take both at once', async () => {
