@@ -1,6 +1,8 @@
 /** Restores of etcd, after which the kinds are listed in any order. */
+import assert from 'node:assert/strict';
 import { assertNoneFailed, assertSometimes } from './passing.ts';
-import { FIRST_RESTORE_SEED } from './plan.ts';
+import { FIRST_RESTORE_SEED, planOf } from './plan.ts';
+import { simulate } from './simulate.ts';
 import { simulateMany } from './threads.ts';
 
 /** `make simulate SUBJECT=restores` runs more of them. */
@@ -11,5 +13,10 @@ describe('restores of etcd, in simulations', () => {
     const tally = await simulateMany(FIRST_RESTORE_SEED, SEEDS);
     assertNoneFailed(tally);
     assertSometimes(tally, ['a deleted network was restored']);
+  });
+
+  it('leave no FRRConfiguration of a config that is newer than the backup', async () => {
+    const { failure } = await simulate(planOf(3_742_812, new Set([1, 11])));
+    assert.equal(failure, undefined);
   });
 });

@@ -1,6 +1,7 @@
 /**
  * After a restore of etcd each kind is listed on its own, so the facts can show an object seconds
  * before the config or routing that needs it. A removal therefore reads the possible owners first.
+ * The facts can also show a config that is gone, so it is read before an object of it is created.
  */
 import { ADVERTISED } from '../../../../core/annotations.ts';
 import { isOurFinalizer } from '../../../../core/events/apis.ts';
@@ -12,7 +13,7 @@ import { objectPath } from '../../reconcile/requests.ts';
 import { type BgpObjectState, EVERY_ROUTING } from './state.ts';
 import type { BgpObjectStep, BgpObjectTarget } from './target.ts';
 
-/** What the cluster must show before a step deletes the object, or withdraws a network. */
+/** What the cluster must show before a step creates or deletes the object, or withdraws it. */
 export function ownerPreconditions(
   state: BgpObjectState,
   { object, name }: BgpObjectTarget,
@@ -21,6 +22,7 @@ export function ownerPreconditions(
   const withdraws: boolean = desired.decision.removedLabels.includes(ADVERTISED);
   if (object === 'ClusterUserDefinedNetwork' && (verb === 'delete' || withdraws))
     return noRouting((routing) => networkNameOf(routing) === name);
+  if (verb === 'create' && object === 'FRRConfiguration') return hasConfig(desired.decision.owner);
   if (verb !== 'delete') return [];
   // Where the facts show an owner, the deletion is part of an edit.
   if (object === 'RouteAdvertisements' || object === 'NoNatSource')
@@ -46,6 +48,11 @@ const NO_CONFIG: readonly Precondition[] = [CONFIGS, CLOUD_CONFIGURATIONS].map((
   path: objectPath(collection, 'cluster'),
   isMet: (config) => !isOwner(config),
 }));
+
+function hasConfig(owner: string): readonly Precondition[] {
+  const collection = owner.startsWith('bgpcloudconfiguration/') ? CLOUD_CONFIGURATIONS : CONFIGS;
+  return [{ path: objectPath(collection, 'cluster'), isMet: (config) => config !== undefined }];
+}
 
 /** They are listed, because the owner in the backup can have another name than the last one. */
 const noRouting = (needsObject: (routing: unknown) => boolean): readonly Precondition[] =>
