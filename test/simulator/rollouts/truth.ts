@@ -1,5 +1,6 @@
 /** Reads the router's table and FRR's configuration for the checks, and never a report. */
 import { must } from '../../../core/assert.ts';
+import { MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
 import type { Session } from '../../../dev/emulators/frrk8s/rules.ts';
 import type { Step } from '../plan.ts';
 import { passwords, zoneOf } from '../routing/objects.ts';
@@ -91,7 +92,8 @@ const delaysMs: ReadonlyMap<Step['kind'], number> = new Map([
   ['router added', BOOT_MS],
   // A silent router may be dead until it has stayed Ready for five minutes.
   ['routers hidden', 315_000],
-  ['router drops out', 25_000],
+  // Its sessions may have ended in the dropout, so their reports count only three minutes later.
+  ['router drops out', 20_000 + MAX_REPORT_DELAY_MS],
 ]);
 
 /** When all faults are over that have begun until then. */
