@@ -45,12 +45,12 @@ describe('an incident of BGP sessions', () => {
     racks.fleet.powerOff('n4');
     await racks.pass(5);
     assert.equal(racks.hops(FIRST), 'n1');
-    const sentence = 'n4 was reported NotReady: 2 BGP sessions are presumed down';
+    const sentence = 'n4 stopped answering: 2 BGP sessions are presumed down';
     assert.equal(await summariesIn(racks), sentence);
     racks.fleet.powerOn('n4');
     await racks.pass(10);
     assert.equal(racks.hops(FIRST), 'n1,n4');
-    assert.match(await summariesIn(racks), /^n4 was reported NotReady: 2 BGP sessions were .*$/);
+    assert.match(await summariesIn(racks), /^n4 stopped answering: 2 BGP sessions were .*$/);
   });
 
   it('is one loss for one reboot, and says that the router was drained', async () => {
@@ -61,7 +61,7 @@ describe('an incident of BGP sessions', () => {
     assert.equal(await racks.outageSeconds(15), 0);
     const [incident, ...others] = await incidentsIn(racks);
     assert.deepEqual([incident?.sessions.length, others], [2, []]);
-    assert.match(incident!.summary, /^n4 was reported NotReady while drained: .* down for \w+$/);
+    assert.match(incident!.summary, /^n4 stopped answering while drained: .* down for \w+$/);
   });
 
   it('is listed while a neighbor has been down for two days', async () => {
@@ -104,7 +104,7 @@ describe('an incident of BGP sessions', () => {
     await racks.pass(180);
     assert.equal(racks.hops(FIRST), 'n1');
     const [incident] = await incidentsIn(racks, racks.state.scheduler.nowMs - 3_600_000);
-    assert.match(incident?.summary ?? '', /^n4 was reported NotReady: 2 BGP sessions are/);
+    assert.match(incident?.summary ?? '', /^n4 stopped answering: 2 BGP sessions are/);
   });
 
   it('is one for an edit that goes from router to router', async () => {
