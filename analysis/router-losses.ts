@@ -7,11 +7,14 @@ import type { Snapshot } from './snapshot.ts';
 
 export { handWrittenJudge };
 
-export function lossJudge(snapshot: Snapshot): (lost: readonly Unit[]) => RouterLoss {
+/** `deselected` are routers that Sluice loses, while their hand-written routes stay. */
+type LossJudge = (lost: readonly Unit[], deselected?: readonly string[]) => RouterLoss;
+
+export function lossJudge(snapshot: Snapshot): LossJudge {
   const ownLoss = routerJudge(snapshot.bgp);
   const lastByHand = handWrittenJudge(snapshot);
-  return (lost) => {
-    const loss = ownLoss(lost);
+  return (lost, deselected = []) => {
+    const loss = ownLoss([...lost, ...deselected.map((node) => [node])]);
     const last = lastByHand(new Set(lost.flat()));
     if (last.length === 0) return loss;
     const routers = [...new Set([...loss.routers, ...last])];

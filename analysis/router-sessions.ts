@@ -1,4 +1,5 @@
 /** Whether a router has the BGP sessions that it can have, as a patch night asks after a reboot. */
+import { parseFrrSpec } from '../core/routing/frr-spec.ts';
 import { isFrrName } from '../core/routing/managed-object.ts';
 import { list } from '../core/sentences.ts';
 import { sessionsIn } from './bgp/routed/sessions.ts';
@@ -34,39 +35,41 @@ export interface HandWrittenRouter {
   readonly problem: string;
 }
 
-/**
- * Those of the nodes for which OVN-Kubernetes has copied an FRRConfiguration that Sluice did not
- * write. No config names their neighbors, so their sessions are those that frr-k8s reports.
- */
+/** Returns those of the nodes that advertise through an FRRConfiguration that is not Sluice's. */
 export function handWrittenRouters(
   snapshot: Snapshot,
   nodes: readonly string[],
 ): ReadonlyMap<string, HandWrittenRouter> {
   const { bgp: state } = snapshot;
   const copies = [...state.copies.all()].filter(({ source }) => !isFrrName(source));
-  const routers = new Set(copies.map(({ node }) => node)).intersection(new Set(nodes));
-  if (routers.size === 0) return new Map();
+  const copiesOf = Map.groupBy(copies, ({ node }) => node);
+  const asked = nodes.filter((node) => copiesOf.has(node));
+  if (asked.length === 0) return new Map();
   const lookup = sessionsIn(snapshot);
-  const all = [...state.sessions.values()]
-    .filter((report) => !state.reports.isOwn(report))
-    .map(({ node, vrf, peer }) => ({
-      node,
-      neighbor: peer,
-      state: lookup.get(node, vrf, peer).state,
-    }));
-  const byNode = Map.groupBy(all, ({ node }) => node);
-  const isExcused = downForAll(all);
+  const sessionsOf = (node: string): readonly RouterSession[] => {
+    const sources = new Set(copiesOf.get(node)?.map(({ source }) => source));
+    const routers = [...sources]
+      .flatMap((name) => state.object('FRRConfiguration', name) ?? [])
+      .flatMap(({ spec }) => parseFrrSpec(spec).routers);
+    return routers.flatMap(({ vrf, neighbors }) =>
+      neighbors.map(({ peer }) => {
+        const { mayCarry, state: reported } = lookup.get(node, vrf, peer);
+        return { node, neighbor: peer, state: mayCarry ? 'established' : reported };
+      }),
+    );
+  };
+  const isExcused = downForAll([...copiesOf.keys()].flatMap(sessionsOf));
   const problemOf = (node: string, sessions: readonly RouterSession[]): string => {
     if (!lookup.running.has(node)) return 'has no ready pod of frr-k8s';
-    if (lookup.areReported && sessions.length === 0) return 'has not reported a BGP session';
+    if (sessions.length === 0) return 'has no BGP neighbor that Sluice can read';
     const missing = sessions
       .filter((one) => one.state !== 'established' && !isExcused(node, one.neighbor))
       .map(({ neighbor }) => neighbor);
     return missing.length === 0 ? '' : `has no BGP session with ${list(missing)}`;
   };
   return new Map(
-    routers.values().map((node) => {
-      const sessions = byNode.get(node) ?? [];
+    asked.map((node) => {
+      const sessions = sessionsOf(node);
       return [node, { sessions, problem: problemOf(node, sessions) }];
     }),
   );

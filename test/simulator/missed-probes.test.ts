@@ -54,6 +54,15 @@ describe('a correct edit of all racks', () => {
     await racks.pass(20);
     assert.ok(['n2', 'n4', 'n5'].every((node) => isCurrent(racks.state, node)));
   });
+
+  it('goes on in the other racks when the only router of one dies in its turn', async () => {
+    const racks = await routedRacks([...TWO_RACKS, 'n3']);
+    racks.edit({ holdSeconds: 60 });
+    while (racks.hops(neighborsOf('c')[0]!) === 'n3') await racks.state.run(500);
+    racks.fleet.powerOff('n3');
+    await racks.pass(5);
+    assert.ok(TWO_RACKS.every((node) => isCurrent(racks.state, node)));
+  });
 });
 
 describe('routers that a firewall begins to hide from the watcher', () => hiddenRouters(false));
