@@ -45,8 +45,8 @@ describe('the search for bugs', () => {
   });
 
   const harmless = [
-    ['a drained router stays for one neighbor', 5_731_243, [1, 2, 3]],
-    ['the spare router is deleted during an edit', 5_613_428, [2, 3, 4, 6]],
+    ['a drained router stays for one neighbor', 5_731_243, [3, 5, 6]],
+    ['the spare router is deleted during an edit', 5_613_428, [2, 3, 6, 8]],
     [
       'a node that was drained is replaced under its name',
       1_913_427,
