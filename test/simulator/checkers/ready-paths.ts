@@ -54,6 +54,14 @@ function lasting() {
   };
 }
 
+/** A frozen component cannot change the status for a loss that no probe has shown before. */
+function frozenUntilMs(state: Simulation): number {
+  const pauses = stepsSoFar(state).filter(
+    ({ kind }) => kind === 'watcher silent' || kind === 'process paused',
+  );
+  return Math.max(0, ...pauses.map(({ kind, atMs }) => atMs + (outagesMs.get(kind) ?? 0)));
+}
+
 export function readyHasPaths(): Checker {
   const name = 'anytime-ready-has-paths';
   const known = lasting();
@@ -67,7 +75,7 @@ export function readyHasPaths(): Checker {
       if (promised.length > layer2Prefixes(state).length)
         state.sometimes('a Layer3 network was Ready');
       const lacking = promised.filter((prefix) => nextHopsOf(state, prefix).size === 0);
-      for (const prefix of known(state, lacking))
+      for (const prefix of known(state, lacking, frozenUntilMs(state)))
         state.fail(name, `${prefix} has no route, but its routing is Ready`);
     },
   };
