@@ -120,6 +120,12 @@ export function config(bench: PublisherHarness, aws = false): string {
   return bench.model.put('cudnbgpconfigs', object).metadata.uid;
 }
 
+/** The publisher creates FRRConfigurations only in such a cluster. */
+export function withConfig(bench: PublisherHarness = routingHarness()): PublisherHarness {
+  config(bench);
+  return bench;
+}
+
 /** A CUDNBgpRouting in the cluster; returns its uid. */
 export function routing(bench: PublisherHarness, name = 'prod'): string {
   const spec = { network: { name, subnets: ['10.100.0.0/16'] } };

@@ -12,6 +12,7 @@ import {
   frrIn,
   frrSpec,
   LABELS,
+  withConfig,
 } from './bgp-decisions.ts';
 import { answer } from './harness.ts';
 import { wayOf } from '../../../core/ways.ts';
@@ -83,7 +84,7 @@ describe('BGP routing in shadow mode', () => {
 
 describe('the metrics of the publisher', () => {
   it('count writes, failures and restorations of BGP routing by kind', async () => {
-    const bench = routingHarness();
+    const bench = withConfig();
     await bench.append('bgp', frr());
     const changeAsn = ({ spec }: { spec: typeof frrSpec }) => (spec.bgp.routers[0].asn = 1);
     bench.model.edit('frrconfigurations', 'cudn-bgp-a', changeAsn);

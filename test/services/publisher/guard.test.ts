@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { canonicalJson } from '../../../core/json.ts';
 import { hostileRaw, uncheckedSpec } from '../../attack/raw-frr.ts';
-import { type PublisherHarness, routingHarness } from './harness.ts';
+import type { PublisherHarness } from './harness.ts';
 import {
   condition,
   config,
@@ -11,6 +11,7 @@ import {
   frrSpec,
   LABELS,
   standing,
+  withConfig,
 } from './bgp-decisions.ts';
 import { type EgressBench, item, nodeSeen, openBench } from './egress-bench.ts';
 
@@ -78,7 +79,7 @@ describe('the publisher, for BGP routing,', () => {
     model.put('networks', { metadata: { name: 'cluster' }, spec: {} }).metadata.uid;
 
   it('writes no raw configuration of FRR, and reports it in the condition', async () => {
-    const bench = routingHarness();
+    const bench = withConfig();
     const uid = config(bench);
     bench.receive('bgp', configDecided(uid, 'Ready', [condition('FRRConfigurationApplied')]));
     const spec = { ...frrSpec, raw: { rawConfig: 'router bgp 666' } };
@@ -89,7 +90,7 @@ describe('the publisher, for BGP routing,', () => {
   });
 
   it('turns the connected check off for the neighbors of the object', async () => {
-    const bench = routingHarness();
+    const bench = withConfig();
     const given = { spec: uncheckedSpec };
     assert.equal(await refusal(bench, 'FRRConfiguration', 'cudn-bgp-a', given), '');
     assert.deepEqual(bench.model.get('frrconfigurations', 'cudn-bgp-a')?.['spec'], uncheckedSpec);
@@ -97,7 +98,7 @@ describe('the publisher, for BGP routing,', () => {
 
   for (const [what, spec] of Object.entries(hostileRaw))
     it(`writes no raw configuration with ${what}`, async () => {
-      const bench = routingHarness();
+      const bench = withConfig();
       const refused = await refusal(bench, 'FRRConfiguration', 'cudn-bgp-a', { spec });
       assert.match(refused, /would have raw configuration/);
       assert.equal(bench.model.get('frrconfigurations', 'cudn-bgp-a'), undefined);
@@ -105,7 +106,7 @@ describe('the publisher, for BGP routing,', () => {
 
   for (const desired of ['absent', 'present'] as const)
     it(`refuses to make a network ${desired} that is offered for a reference`, async () => {
-      const bench = routingHarness();
+      const bench = withConfig();
       const [plural, name] = ['clusteruserdefinednetworks', 'cluster-udn-a'] as const;
       const { uid } = bench.model.put(plural, {
         metadata: { name, labels: LABELS },
@@ -119,7 +120,7 @@ describe('the publisher, for BGP routing,', () => {
     });
 
   it('changes only two fields of the Network', async () => {
-    const bench = routingHarness();
+    const bench = withConfig();
     const uid = network(bench);
     const spec = { defaultNetwork: { ovnKubernetesConfig: { routeAdvertisements: 'Enabled' } } };
     for (const more of [
@@ -136,7 +137,7 @@ describe('the publisher, for BGP routing,', () => {
   });
 
   it('refuses a spec that is nested too deeply', async () => {
-    const bench = routingHarness();
+    const bench = withConfig();
     const order = decided('Network', 'cluster', { uid: network(bench), labels: {} });
     const deep = `${'['.repeat(20_000)}${']'.repeat(20_000)}`;
     const spec = `{"additionalRoutingCapabilities":{"providers":${deep}}}`;
@@ -146,7 +147,7 @@ describe('the publisher, for BGP routing,', () => {
   });
 
   it('deletes no network that Sluice did not create', async () => {
-    const bench = routingHarness();
+    const bench = withConfig();
     const [plural, name] = ['clusteruserdefinednetworks', 'cluster-udn-payroll'];
     const { uid } = bench.model.put(plural, { metadata: { name }, spec: {} }).metadata;
     const given = { uid, desired: 'absent' } as const;
@@ -156,7 +157,7 @@ describe('the publisher, for BGP routing,', () => {
   });
 
   it('creates no object with a foreign name or label', async () => {
-    const bench = routingHarness();
+    const bench = withConfig();
     const named = await refusal(bench, 'FRRConfiguration', 'metallb');
     assert.match(named, /does not have a name that Sluice uses/);
     const labels = { ...LABELS, 'pod-security.kubernetes.io/enforce': 'privileged' };

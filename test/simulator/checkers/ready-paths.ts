@@ -8,7 +8,7 @@ import { POLL_MS } from '../../../dev/emulators/frrk8s/speaker.ts';
 import type { Checker } from '../checker.ts';
 import { MISTYPED_RAW } from '../faults.ts';
 import { LAYER3_NETWORK } from '../rollouts/administrator.ts';
-import { outagesMs } from '../rollouts/steps.ts';
+import { outagesMs, silencesMs } from '../rollouts/steps.ts';
 import {
   administratorOf,
   isCurrent,
@@ -33,7 +33,8 @@ function layer3Prefixes(state: Simulation): readonly string[] {
   const { routers, fleet } = administratorOf(state);
   const speaks = (node: string) => Boolean(state.external?.frr.speakers.get(node)?.running.length);
   const hasStarted = (node: string): boolean => {
-    const startedMs = fleet.startedMs.get(node) ?? 0;
+    // To Sluice, the end of a silence looks like a start.
+    const startedMs = Math.max(fleet.startedMs.get(node) ?? 0, fleet.silentUntilMs.get(node) ?? 0);
     // A silent watcher reports the start late.
     const knownMs = Math.max(startedMs, outageEndMs(state, startedMs));
     return state.scheduler.nowMs > knownMs + START_MS;
@@ -113,11 +114,11 @@ export function pathsKeepReady(): Checker {
     );
     // An edit may make a routing Configuring before its routes follow.
     const upsets = stepsSoFar(state).filter(
-      ({ kind }) => outagesMs.has(kind) || kind.includes('edit'),
+      ({ kind }) => outagesMs.has(kind) || silencesMs.has(kind) || kind.includes('edit'),
     );
     const calmMs = Math.max(
       0,
-      ...upsets.map(({ kind, atMs }) => atMs + (outagesMs.get(kind) ?? 0)),
+      ...upsets.map(({ kind, atMs }) => atMs + (outagesMs.get(kind) ?? silencesMs.get(kind) ?? 0)),
     );
     const [steady] = known(state, carriers, calmMs).filter((node) => isCurrent(state, node));
     const phase = phaseOf(state, ROUTINGS, 'blue');

@@ -17,6 +17,8 @@ import type { Pool } from './settings.ts';
 export const NOT_READY_AFTER_MS = 50_000;
 /** A new node is NotReady, and lacks the annotations of `ovnkube-node`, for this long. */
 export const BOOT_MS = 75_000;
+/** A silent router may be dead until it has stayed Ready for five minutes. */
+export const HIDDEN_AFTER_MS = 315_000;
 /** After a reboot, the kubelet reports the pod of frr-k8s as not ready for this long. */
 const POD_START_MS = 10_000;
 
@@ -24,6 +26,8 @@ export class Fleet {
   readonly pools = new Map<string, Pool>();
   /** When FRR last started on each node, or the node last became a router. */
   readonly startedMs = new Map<string, number>();
+  /** Until when each working node has looked dead to the watcher. */
+  readonly silentUntilMs = new Map<string, number>();
   /** When a node last died or was deleted. */
   lostMs = -Infinity;
   readonly #state: Simulation;
@@ -105,13 +109,23 @@ export class Fleet {
   dropOut(name: string, ms: number): string {
     const { ports, scheduler } = this.#state;
     const outage = { from: scheduler.nowMs, to: scheduler.nowMs + ms };
-    return ports.interrupt(name, [outage]) ? `${name} for ${ms} ms` : '';
+    if (!ports.interrupt(name, [outage])) return '';
+    this.#noteSilence(name, outage.to);
+    return `${name} for ${ms} ms`;
   }
 
   /** A new firewall rule keeps the watcher from these nodes for good. */
   hide(names: readonly string[]): string {
-    for (const name of names) this.#state.ports.hidden.add(name);
+    const { ports, scheduler } = this.#state;
+    for (const name of names) {
+      ports.hidden.add(name);
+      this.#noteSilence(name, scheduler.nowMs + HIDDEN_AFTER_MS);
+    }
     return names.join();
+  }
+
+  #noteSilence(name: string, untilMs: number): void {
+    this.silentUntilMs.set(name, Math.max(untilMs, this.silentUntilMs.get(name) ?? 0));
   }
 
   delete(name: string): string {

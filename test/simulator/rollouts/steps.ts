@@ -6,7 +6,7 @@ import { nodeNames } from '../objects.ts';
 import type { Plan, Shape, Step } from '../plan.ts';
 import { BIRD, OPENBGPD, type Waits } from '../routing/damping.ts';
 import { ipv6NeighborOf, neighborsOf, zoneLetters, zoneOf } from '../routing/objects.ts';
-import { BOOT_MS } from './fleet.ts';
+import { BOOT_MS, HIDDEN_AFTER_MS } from './fleet.ts';
 
 export const DRAIN_TAINT = 'example.com/maintenance';
 
@@ -46,6 +46,12 @@ export const outagesMs: ReadonlyMap<Step['kind'], number> = new Map([
   ['watcher silent', 315_000],
   ['OVN-Kubernetes asleep', 120_000],
   [MISTYPED_RAW, MAX_MISTYPED_MS + MAX_RELOAD_MS],
+]);
+
+/** For how long a working router may look dead. */
+export const silencesMs: ReadonlyMap<Step['kind'], number> = new Map([
+  ['router drops out', 20_000],
+  ['routers hidden', HIDDEN_AFTER_MS],
 ]);
 
 const usualOutages = [...outagesMs.keys()].filter((kind) => kind !== MISTYPED_RAW);

@@ -8,7 +8,7 @@ import { BEGINNING_MS, type Simulation } from '../simulation.ts';
 import { type Administrator, IPV6_SUBNET, SUBNET } from './administrator.ts';
 import { BOOT_MS } from './fleet.ts';
 import { neighborsIn } from './settings.ts';
-import { outagesMs } from './steps.ts';
+import { outagesMs, silencesMs } from './steps.ts';
 
 export const administratorOf = (state: Simulation): Administrator =>
   must(state.administrator, 'an administrator');
@@ -90,8 +90,7 @@ const delaysMs: ReadonlyMap<Step['kind'], number> = new Map([
   ...outagesMs,
   // OVN-Kubernetes updates no route while a router boots.
   ['router added', BOOT_MS],
-  // A silent router may be dead until it has stayed Ready for five minutes.
-  ['routers hidden', 315_000],
+  ...silencesMs,
   // Its sessions may have ended in the dropout, so their reports count only three minutes later.
   ['router drops out', 20_000 + MAX_REPORT_DELAY_MS],
 ]);
