@@ -1,10 +1,12 @@
 /** Routers that miss their probes during edits and drains, judged by each neighbor's table. */
 import assert from 'node:assert/strict';
 import { EGRESSIPS } from '../../core/kinds.ts';
+import { planOf } from './plan.ts';
 import { FIRST, type Racks, routedRacks } from './rollouts/racks.ts';
 import { isCurrent } from './rollouts/truth.ts';
 import { neighborsOf } from './routing/objects.ts';
 import { configOf, statusOf } from './routing/truth.ts';
+import { simulate } from './simulate.ts';
 
 const TWO_RACKS = ['n1', 'n2', 'n4', 'n5'];
 const OTHER_RACK = neighborsOf('b');
@@ -94,6 +96,16 @@ function hiddenRouters(areEgressNodes: boolean) {
     });
   }
 
+  it('keep their old neighbor while its replacement gives no session', async () => {
+    const racks = await hidden([], 0);
+    const unknown = '10.9.1.99';
+    racks.external.silentPeers.add(unknown);
+    editFirstRack(racks, { neighbors: [FIRST, unknown] });
+    await racks.pass(2);
+    racks.fleet.hide(['n1', 'n4']);
+    assert.equal(await racks.outageSeconds(1), 0);
+  });
+
   it('take a correct edit without a loss', async () => {
     const racks = await hidden(['n1', 'n4'], 0.25);
     racks.edit({ holdSeconds: 60 });
@@ -120,3 +132,10 @@ function hiddenRouters(areEgressNodes: boolean) {
     assert.equal(racks.hops(FIRST), 'n4');
   });
 }
+
+describe('the last old router of a move', () => {
+  it('stays if its successor dies unheard before the publisher has written', async () => {
+    const { failure } = await simulate(planOf(5_351_800));
+    assert.equal(failure, undefined);
+  });
+});

@@ -46,6 +46,7 @@ export class Moves {
 
   /** Ends the old sessions of the object that can be spared. Returns whether it keeps some. */
   finish(draft: Draft): boolean {
+    this.#reconsiderDepartures(draft);
     const target = this.#targets.find(({ destination }) => destination === draft);
     const surplus = [...draft.nodes.difference(target?.nodes ?? new Set())];
     for (const node of surplus) if (this.#isFailedDetour(draft, node)) draft.nodes.delete(node);
@@ -60,6 +61,14 @@ export class Moves {
     if (!draft.nodes.values().every((node) => this.#mayEnd(draft, node, oldPeers))) return true;
     draft.spec = target.spec;
     return keepsNodes;
+  }
+
+  /** Until the cluster shows that a former router has left, its successor can still fail. */
+  #reconsiderDepartures(draft: Draft): void {
+    for (const node of draft.observedNodes.difference(draft.nodes)) {
+      const isFormer = targetsOf(this.#targets, node).length === 0;
+      if (isFormer && this.#scene.turnOf(node) === undefined) draft.nodes.add(node);
+    }
   }
 
   /** The node has joined the object in its turn, has got no session, and is wanted elsewhere. */
@@ -119,7 +128,7 @@ export class Moves {
     if (lost.length > 0 && successors?.size && !confirmed.some((path) => successors.has(path.node)))
       return false;
     // No other router could advertise the Layer3 subnet of one that stays.
-    const ownFamilies = familiesOf(scene.ready.has(node) ? own : []);
+    const ownFamilies = familiesOf(scene.mayRun(node) ? own : []);
     const ownPaths = confirmed.filter((path) => path.node === node);
     const standIns = stayingPaths(confirmed);
     return lost
@@ -140,7 +149,7 @@ export class Moves {
     return lost
       .filter(
         ({ node, prefixes, ownPrefixes }) =>
-          scene.ready.has(node) && prefixes.size + ownPrefixes.length > 0,
+          scene.mayRun(node) && prefixes.size + ownPrefixes.length > 0,
       )
       .every((path) =>
         staying.has(path.peer)

@@ -160,6 +160,10 @@ export class Scene {
     return this.ready.has(node) && this.mayBeUnreported(node);
   }
 
+  mayRun(node: string): boolean {
+    return this.ready.has(node) || this.silent.has(node);
+  }
+
   /** Whether a silent node has sessions to lose, unless it is dead. */
   mayRouteUnheard(node: string): boolean {
     return this.silent.has(node) && (this.pathsOf(node).length > 0 || this.mayBeUnreported(node));
