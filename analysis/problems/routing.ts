@@ -63,6 +63,8 @@ export function routingProblems(snapshot: Snapshot): readonly Problem[] {
 const isBad = (one: Condition): boolean =>
   one.status === (isProblemWhenTrue(one) ? 'True' : 'False');
 
+const isConflict = (one: Condition): boolean => one.type === 'ConflictingWriter' && isBad(one);
+
 /** With these reasons, the config explains the sessions and the routings that do not work. */
 const rootReasons: readonly string[] = [
   'ZoneDown',
@@ -123,7 +125,7 @@ function statusProblems(
     };
     return [
       problemOf(kind, state, lasting ?? mainCondition(status)),
-      ...conditions.filter(isWarning).map(warningOf),
+      ...conditions.filter((one) => isWarning(one) || isConflict(one)).map(warningOf),
     ];
   }
   // Each session has an entry of its own.

@@ -271,10 +271,16 @@ export type ClaimDecision =
   | { readonly kind: 'ClaimForgotten'; readonly name: string }
   | { readonly kind: 'RangeForgotten'; readonly name: string };
 
-/** Only where a write fails, and when it succeeds after that. The facts show all other writes. */
+interface Trouble {
+  readonly name: string;
+  readonly failure: string;
+  /** The field manager that keeps changing it, or the EgressIP of a claim; absent = none does. */
+  readonly conflictingWriter?: string;
+}
+
+/** Only where a write fails or is undone, and when that ends. The facts show all other writes. */
 export type ClaimOutcome =
-  | { readonly kind: 'ClaimPublished'; readonly name: string; readonly failure: string }
-  | { readonly kind: 'RangePublished'; readonly name: string; readonly failure: string };
+  (Trouble & { readonly kind: 'ClaimPublished' }) | (Trouble & { readonly kind: 'RangePublished' });
 
 /** `ClaimListObserved` names this many namespaces whose claims wait for their budget. */
 export const MAX_DELAYED_NAMES: number = 100;

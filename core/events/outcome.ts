@@ -77,6 +77,8 @@ export type EgressOutcome =
       readonly owner: string;
       readonly node: string;
       readonly wrote: 'create' | 'move' | 'delete' | '';
+      /** The field manager that keeps changing it; absent = none does. */
+      readonly conflictingWriter?: string;
     })
   | {
       readonly kind: 'NodePublished';

@@ -10,8 +10,8 @@ import {
 } from '../../core/kinds.ts';
 import type { Clock, Collection, KubeAnswer, KubeObject, KubeRequest } from '../../core/ports.ts';
 import { failure, placeOf, type Review, serve } from '../../simulation/api-server.ts';
-import { Store } from '../../simulation/store.ts';
 import { MARK } from './objects.ts';
+import { MutatingStore, type Mutation } from './mutating-store.ts';
 import { isBuiltIn, isDryRun, type PoolsAdmission } from './pools-admission.ts';
 
 /** One version of the cluster: what became of which object, and by whom. */
@@ -46,7 +46,7 @@ export const RESTORER: string = 'etcd';
 export class ApiServer {
   readonly history: Change[] = [];
   readonly #clock: Clock;
-  readonly #store: Store;
+  readonly #store: MutatingStore;
   readonly #served = new Set<Collection>([NODES, EGRESSIPS, EVENTS]);
   readonly #seen = new Map<string, KubeObject>();
   statusSubresource: boolean;
@@ -73,7 +73,7 @@ export class ApiServer {
     this.#clock = clock;
     this.statusSubresource = statusSubresource;
     if (cloud) for (const one of [CLOUD_PRIVATE_IP_CONFIGS, INFRASTRUCTURES]) this.#served.add(one);
-    this.#store = new Store(clock, (event, version) => {
+    this.#store = new MutatingStore(clock, (event, version) => {
       if (event.kind === 'Upserted') this.#record(event.object, event.collection, version);
       else if (event.kind === 'Deleted') this.#bury(event.collection, event.name, version);
     });
@@ -120,6 +120,11 @@ export class ApiServer {
     this.#by = RESTORER;
     for (const one of collections) this.#store.restore(one, this.listAt(one, version).objects);
     this.compacted = this.version;
+  }
+
+  /** It applies to the writes of all clients. */
+  mutate(mutation: Mutation): void {
+    this.#store.mutation = mutation;
   }
 
   get served(): readonly Collection[] {

@@ -23,7 +23,9 @@ export interface TargetKind<Own, State, T extends Target, S extends Step> extend
   next(state: State, target: T): S | undefined;
   /** The step is in flight from now on. */
   begin(state: State, target: T, step: S): WriteRequests;
-  /** Learns from an attempt, and reports it. */
+  /** The server has accepted the step. The engine then judges whether it was stored. */
+  learn(state: State, target: T, step: S, done: RequestsDone): void;
+  /** Reports an attempt, and learns from one that has failed. */
   finish(state: State, target: T, step: S, attempt: Accepted | Failed): void;
   /** The object was read, which counts more than any fact; undefined = it does not exist. */
   found(state: State, target: T, stored: KubeObject | undefined): void;

@@ -101,13 +101,13 @@ describe('another writer', () => {
 });
 
 describe('a status that contains an address of another EgressIP', () => {
-  it('is corrected at once each time, however often it is written', async () => {
+  it('is corrected at once, and within a second however often it is written', async () => {
     const bench = await openBench(['web']);
     bench.model.ask('web', ['10.0.0.1']);
     await bench.assign('web', ours);
     for (let times = 0; times < 200; times++) {
       bench.model.setItems('web', [item('10.0.0.2', 'n1')]);
-      await bench.rest();
+      await (times < 50 ? bench.rest() : bench.pass(1_000));
       assert.deepEqual(bench.items(), ours, `after ${times} times`);
     }
   });

@@ -31,7 +31,9 @@ export function objectStep(
       ? undefined
       : { verb: 'delete', uid, content, desired, differing: [] };
   const differing = differs(observed, desiredContent(target));
-  return differing.length === 0 ? undefined : { verb: 'update', uid, content, desired, differing };
+  if (differing.length === 0) return undefined;
+  const fields = differing.map(({ path }) => path);
+  return { verb: 'update', uid, content, desired, differing, fields };
 }
 
 /**

@@ -28,19 +28,15 @@ export const bgpStatusKind: BgpStatusKind = {
     return undefined;
   },
   begin: (_, resource, step) => statusWrite(resource, step),
-  finish(state, resource, step, attempt) {
+  learn(_, resource, step, { stored }) {
     const { observed } = resource;
-    if (attempt.isAccepted) {
-      const { stored } = attempt.done;
-      resource.written = step.status ?? resource.written;
-      if (observed?.uid === step.uid && stored !== undefined) {
-        resource.observed = storedResource(observed, stored, resource.api);
-        if (step.status !== undefined && resource.api !== undefined)
-          resource.pruned = { sent: step.status.aws, kept: resource.observed.status.aws };
-      }
-    }
-    reportStatusAttempt(state, resource, step, attempt);
+    resource.written = step.status ?? resource.written;
+    if (observed?.uid !== step.uid || stored === undefined) return;
+    resource.observed = storedResource(observed, stored, resource.api);
+    if (step.status !== undefined && resource.api !== undefined)
+      resource.pruned = { sent: step.status.aws, kept: resource.observed.status.aws };
   },
+  finish: reportStatusAttempt,
   found(state, resource, stored) {
     const { observed } = resource;
     if (stored === undefined) return deleteResource(state, resource, observed?.uid ?? '');

@@ -148,6 +148,7 @@ export class BgpStatusTarget extends EventSubject implements Target {
     summary: string,
   ): NewEvent {
     const { kind, name, uid, recordedDecision, recordedAwsDecision } = this;
+    const conflictingWriter = this.writes.conflict.writer;
     const event: BgpOutcome = {
       kind: 'ResourcePublished',
       resource: kind,
@@ -165,6 +166,7 @@ export class BgpStatusTarget extends EventSubject implements Target {
       wrote,
       shadow,
       ...this.writes.retry.outcome,
+      ...(conflictingWriter !== '' && { conflictingWriter }),
     };
     const causes = [
       ...becauseOf('bgp', this.conclusion?.sequence),

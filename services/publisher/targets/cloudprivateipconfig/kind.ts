@@ -35,8 +35,8 @@ export const cloudConfigKind: CloudConfigKind = {
     return { ...step, objection: objectionToItems(state, requester, [{ egressIP, node }]) };
   },
   begin: (_, target, step) => cloudWrite(target, step),
+  learn,
   finish(state, target, step, attempt) {
-    if (attempt.isAccepted) learn(state, target, step, attempt.done);
     if (attempt.isNew) reportAttempt(state, target, step, attempt);
     enqueueEgressIPs(state, target);
   },

@@ -49,11 +49,13 @@ export const egressIPKind: EgressIPKind = {
     updateHolders(state, egressIP);
     return egressIPWrite(state, egressIP, step);
   },
+  learn(state, egressIP, step, done) {
+    if (egressIP.uid === step.uid) learn(state, egressIP, step, done);
+  },
   finish(state, egressIP, step, attempt) {
     const { done } = attempt;
     if (done?.statusSubresource !== undefined) observeCrd(state, done.statusSubresource);
     if (attempt.isAccepted) {
-      if (egressIP.uid === step.uid) learn(state, egressIP, step, attempt.done);
       if (attempt.isNew && step.mark !== 0) egressIP.markAttempts.retry.clear();
       if (attempt.isNew) reportAccepted(state, egressIP, step, attempt);
     } else {

@@ -59,9 +59,8 @@ export const reminderKind: TargetKind<Own, State, Reminder, ReminderStep> = {
   begin: (_, { path }, { uid, value }) => ({
     requests: [reminderRequest(path, uid, value)],
   }),
-  finish({ reminded }, { name }, { value }, { isAccepted }) {
-    if (isAccepted) reminded.set(name, value);
-  },
+  learn: ({ reminded }, { name }, { value }) => void reminded.set(name, value),
+  finish: () => undefined,
   found: () => undefined,
   compare: () => ({ differences: [] }),
 };
