@@ -35,3 +35,10 @@ export function differencesOf(
     .filter((one) => isSelector || !mayAdd(one.path, one.observed));
   return [...own, ...added];
 }
+
+/** What the server lacks of the desired value. It may add fields, and leave out empty objects. */
+export const lossesOf = (desired: unknown, observed: unknown): readonly Difference[] =>
+  differencesOf(desired, observed, '', () => true).filter((one) => !isLeftOutAsEmpty(one));
+
+const isLeftOutAsEmpty = ({ desired, observed }: Difference): boolean =>
+  observed === undefined && isObject(desired) && Object.keys(desired).length === 0;

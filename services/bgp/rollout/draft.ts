@@ -35,6 +35,8 @@ export class Draft {
   readonly turns: Map<string, Turn>;
   /** Its selector is written only while that selects exactly `nodes`. */
   spec: string;
+  /** Its nodes run other settings than were last decided, although no turn is open. */
+  readonly isAltered: boolean;
   readonly #state: State;
 
   constructor(
@@ -55,6 +57,7 @@ export class Draft {
     const { nodeSelector } = parseFrrSpec(decided.spec);
     this.spec = withNodeSelector(this.#runningSpec() ?? decided.spec, nodeSelector);
     if (this.#canBeRestored(decided.spec)) this.spec = decided.spec;
+    this.isAltered = this.turns.size === 0 && areIncompatible(this.spec, decided.spec);
   }
 
   #selectedBy(object: { readonly spec: string } | undefined): Set<string> {

@@ -34,7 +34,16 @@ export function obstacleOf(scene: Scene, router: Router): Progress | undefined {
     inlinePassword(router) ??
     adoptedPassword(scene, router.node, router.targets) ??
     lostAdvertisements(scene, router);
-  return because === undefined ? obstacleInCloud(scene, router) : { state: 'Blocked', because };
+  if (because !== undefined) return { state: 'Blocked', because };
+  return pendingTrial(router) ?? obstacleInCloud(scene, router);
+}
+
+/** The publisher reports the field that the API server does not store. */
+function pendingTrial({ targets }: Router): Progress | undefined {
+  const pending = targets
+    .flatMap(({ isOnTrial, destination }) => (isOnTrial && destination) || [])
+    .find((draft) => draft.observed === undefined || draft.conflictsWith(draft.observed));
+  return pending && { state: 'Queued', because: `until ${pending.name} has its settings` };
 }
 
 function obstacleInCloud(scene: Scene, router: Router): Progress | undefined {
