@@ -41,6 +41,9 @@ export function serve(
   return patch(store, place, split, object, request, review);
 }
 
+export const isDryRun = ({ path }: Pick<KubeRequest, 'path'>): boolean =>
+  path.includes('dryRun=All');
+
 const kindOf = ({ collection }: Place): string => collection.split('/').at(-1) ?? '';
 
 const keyIn = ({ namespace }: Place, name: string): string =>
@@ -131,7 +134,9 @@ function patch(
   if (problem !== undefined)
     return failure(422, `${kindOf(place)} "${place.name}" is invalid: ${problem}`);
   const denied = writes === 'status' ? undefined : review(place.collection, next, object);
-  return denied ?? success(200, store.update(place.collection, object, next));
+  if (denied !== undefined) return denied;
+  if (isDryRun(request)) return success(200, next as KubeObject);
+  return success(200, store.update(place.collection, object, next));
 }
 
 /** The patched object; undefined for an unknown content type; a text if the patch is invalid. */

@@ -27,6 +27,8 @@ export interface WayReported {
    * does not know where the addresses are.
    */
   readonly poolsLeaderMs?: number;
+  /** The object for which the dry run of a failover fails, and why; absent = none fails. */
+  readonly failoverRefusal?: string;
 }
 
 /** The webhook of pools, as the API server reaches it. */

@@ -37,13 +37,13 @@ export function auditArgs(folder: string, users: readonly string[]): string[] {
 
 export const auditLogIn = (folder: string): string => join(folder, 'audit.log');
 
-/** All audited writes so far, in the order of their answers. */
+/** All audited writes so far, in the order of their answers. A dry run is none. */
 export function auditedIn({ folder }: { readonly folder: string }): Audited[] {
   // The last line may be half written.
   const lines = readFileSync(auditLogIn(folder), 'utf8').split('\n').slice(0, -1);
   return lines
     .map((line) => JSON.parse(line) as AuditEvent)
-    .filter(({ verb }) => !reads.includes(verb))
+    .filter(({ verb, requestURI }) => !reads.includes(verb) && !requestURI.includes('dryRun=All'))
     .map((event) => ({
       user: nameOf(event.user),
       atMs: Date.parse(event.requestReceivedTimestamp),

@@ -8,6 +8,7 @@ import type { EventSubject } from './state/event-subject.ts';
 import type { Target } from './state/target.ts';
 import { observeCrd } from './targets/egressip/apply.ts';
 import { kindOf, type State } from './targets/kinds.ts';
+import { finishDryRuns } from './way/dry-run.ts';
 import { finishLook, finishSave } from './way/look.ts';
 import { finishProbe } from './way/webhook.ts';
 
@@ -21,6 +22,7 @@ export function observe(state: State, input: Input): void {
   } else if (input.kind === 'ReadDone') observeRead(state, input);
   else if (input.kind === 'Looked') finishLook(state, input);
   else if (input.kind === 'Probed') finishProbe(state, input);
+  else if (input.kind === 'DryRunsDone') finishDryRuns(state, input);
   else if (input.kind === 'Saved') finishSave(state, input);
   else observeRequests(state, input);
 }

@@ -10,6 +10,7 @@ import { publisherMetrics } from './report/metrics.ts';
 import type { EvidenceSettings } from './state/standing.ts';
 import { troubledNames } from './targets/egressip/state.ts';
 import { initialState, type State } from './targets/kinds.ts';
+import { dryRunMetrics } from './way/dry-run.ts';
 import { beginLooking } from './way/look.ts';
 import { pauseMetrics, wayChecks } from './way/report.ts';
 import { webhookMetrics } from './way/webhook.ts';
@@ -60,6 +61,7 @@ export function publisher(
       ...publisherMetrics(state),
       ...pauseMetrics(state),
       ...webhookMetrics(state),
+      ...dryRunMetrics(state),
     ],
     checks: wayChecks,
     assures(state) {

@@ -44,6 +44,7 @@ const well: readonly Series[] = [
   of('publisher', 'sluice_log_rollbacks_total', '2x120'),
   of('publisher', 'sluice_problems_known', '1x120'),
   of('publisher', 'sluice_pools_webhook_up', '1x120'),
+  of('publisher', 'sluice_failover_refused', '0x120'),
   of('publisher', 'sluice_pools_webhook_expiry_seconds', `${15 * 86_400}x120`),
   problem('ClaimNotReady', 'warning'),
   of('watcher', 'sluice_kubernetes_silent_seconds', '5x120'),
@@ -109,6 +110,7 @@ export const troubles: Readonly<Record<string, readonly Series[]>> = {
     of('assigner', 'sluice_headroom_unassigned_addresses', '1x120', 'lost="node",selector="a=b"'),
   ],
   SluiceRangeAlmostFull: [of('assigner', 'sluice_range_free_ratio', '0.1x120', 'range="dmz"')],
+  SluiceFailoverRefused: [of('publisher', 'sluice_failover_refused', '1x120')],
   SluiceLabelRemoved: [of('publisher', 'sluice_node_labels_removed', '1x120')],
   SluiceLabelConflict: [of('publisher', 'sluice_node_label_conflicts', '1x120')],
   SluiceLogBudgetExhausted: [

@@ -9,10 +9,10 @@ import {
   NODES,
 } from '../../core/kinds.ts';
 import type { Clock, Collection, KubeAnswer, KubeObject, KubeRequest } from '../../core/ports.ts';
-import { failure, placeOf, type Review, serve } from '../../simulation/api-server.ts';
+import { failure, isDryRun, placeOf, type Review, serve } from '../../simulation/api-server.ts';
 import { MARK } from './objects.ts';
 import { MutatingStore, type Mutation } from './mutating-store.ts';
-import { isBuiltIn, isDryRun, type PoolsAdmission } from './pools-admission.ts';
+import { isBuiltIn, type PoolsAdmission } from './pools-admission.ts';
 
 /** One version of the cluster: what became of which object, and by whom. */
 export interface Change {
@@ -148,7 +148,8 @@ export class ApiServer {
       serve(this.#store, this.statusSubresource, admitted, this.review);
     if (this.pools === undefined) return store(request);
     const stored = this.get(collection, placeOf(request.path)?.name ?? '');
-    if (stored !== undefined && isDryRun(request)) return this.pools.probe(stored);
+    const isProbe = isDryRun(request) && collection.endsWith('/configmaps');
+    if (stored !== undefined && isProbe) return this.pools.probe(stored);
     return isBuiltIn(by) ? this.pools.keep(request, stored, store) : store(request);
   }
 

@@ -15,8 +15,6 @@ const EXPIRES: string = '2036-01-01T00:00:00.000Z';
 
 export const isBuiltIn = (by: string): boolean => by.startsWith('built-in');
 
-export const isDryRun = ({ path }: KubeRequest): boolean => path.includes('dryRun=All');
-
 export class PoolsAdmission {
   readonly hasWebhook: boolean;
   /** The policy is always up. */

@@ -9,6 +9,7 @@ import type {
   KubeRequest,
   WatchEvent,
 } from '../../core/ports.ts';
+import { isDryRun } from '../../simulation/api-server.ts';
 import { CloudController } from '../../simulation/cloud-controller.ts';
 import { SimulatedCloud } from '../../simulation/cloud.ts';
 import { isRead } from '../../dev/emulators/aws/access.ts';
@@ -27,7 +28,7 @@ import { Maintenance } from './maintenance.ts';
 import { nodeNames } from './objects.ts';
 import { endPausedTakeover, hasFewNodes } from './partitions.ts';
 import { hasPartitions, hasWebhook, type Plan, type Step } from './plan.ts';
-import { isDryRun, PoolsAdmission } from './pools-admission.ts';
+import { PoolsAdmission } from './pools-admission.ts';
 import { Ports } from './probe-port.ts';
 import { Process, Processes } from './processes.ts';
 import { Administrator } from './rollouts/administrator.ts';

@@ -5,8 +5,9 @@ import { WEBHOOK_EXPIRES, withPlaceholders } from '../../core/pools-admission.ts
 import { wayOf } from '../../core/ways.ts';
 import { webhookFailure } from '../../dev/emulators/built-in/policy.ts';
 import { webhookPath } from '../../services/publisher/report/refusals.ts';
+import { isDryRun } from '../../simulation/api-server.ts';
 import { answer } from '../services/publisher/harness.ts';
-import { begin, keepStatus, wayWorld } from './ways.ts';
+import { begin, keepStatus, RECORD, wayWorld } from './ways.ts';
 import type { World } from './world.ts';
 
 /** The nodes `a` and `c` are the pool. Only `b` has the label, and it hosts the EgressIP `old`. */
@@ -30,7 +31,7 @@ export function useWebhook(world: World, { failurePolicy = 'Fail', validDays = 3
   const expires = new Date(world.nowMs + validDays * 86_400_000).toISOString();
   world.cluster.fault = ({ method, path }) => {
     if (method === 'GET') return world.answers.get(path);
-    if (!path.includes('dryRun=All')) return undefined;
+    if (!isDryRun({ path }) || !path.startsWith(RECORD)) return undefined;
     if (world.builtIn.webhook !== 'up') return webhookFailure('probe', world.builtIn.webhook);
     return answer(200, { metadata: { annotations: { [WEBHOOK_EXPIRES]: expires } } });
   };

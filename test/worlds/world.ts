@@ -26,6 +26,7 @@ import type { EvidenceSettings } from '../../services/publisher/state/standing.t
 import type { State } from '../../services/publisher/targets/kinds.ts';
 import { unwatchedTimes, watcherPerform, watcherSources } from '../../services/watcher/adapter.ts';
 import { watcher } from '../../services/watcher/service.ts';
+import { isDryRun } from '../../simulation/api-server.ts';
 import { type Settings, simulated, usualSettings } from '../../simulation/services.ts';
 import {
   type SimulatedService,
@@ -226,7 +227,8 @@ export class World extends Simulation {
   /** The writes of Sluice below this path, after its first `from` requests. */
   writesTo(path: string, from = 0): readonly KubeRequest[] {
     const requests = this.cluster.requests.slice(from).map(({ request }) => request);
-    return requests.filter((request) => request.method !== 'GET' && request.path.startsWith(path));
+    const writes = requests.filter((request) => request.method !== 'GET' && !isDryRun(request));
+    return writes.filter((request) => request.path.startsWith(path));
   }
 
   /** What Sluice has written, but for Kubernetes Events: `nodes/a`. */

@@ -28,6 +28,12 @@ export const mergePatch = (path: string, body: object): KubeRequest => ({
   body,
 });
 
+/** The server judges it like the write itself, and stores nothing. */
+export const dryRunOf = (request: KubeRequest): KubeRequest => ({
+  ...request,
+  path: `${request.path}&dryRun=All`,
+});
+
 /** This write makes the built-in controller handle an EgressIP again, in assist and in pools. */
 export const reminderRequest = (path: string, uid: string, value: string): KubeRequest =>
   mergePatch(path, { metadata: { uid, annotations: { [RETRY]: value } } });

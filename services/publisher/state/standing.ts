@@ -36,6 +36,19 @@ export interface EvidenceSettings {
   readonly requiresPolicy: boolean;
 }
 
+/** The dry runs of a failover. */
+class DryRuns {
+  isDue = false;
+  isRunning = false;
+  /** When a round has last passed. */
+  passedMs = -Infinity;
+  /** The next round begins with the object of this name, or the one after it. */
+  nextName = '';
+  hasFailed = false;
+  /** As in `WayReported`. */
+  refusal: string | undefined;
+}
+
 export class Standing {
   /** Undefined = it reads no evidence, and writes all that its way allows. */
   settings: EvidenceSettings | undefined;
@@ -54,6 +67,7 @@ export class Standing {
   webhook: WebhookHealth | undefined;
   isProbeDue = false;
   didProbePass = false;
+  readonly dryRuns = new DryRuns();
 
   /** The final answers of a look that has not got all of them yet. */
   answers = new Map<string, KubeAnswer>();

@@ -9,6 +9,7 @@ import type { EvidenceSettings } from '../state/standing.ts';
 import { egressKinds, type State, written } from '../targets/kinds.ts';
 import { obstacleTo } from '../targets/claim/way.ts';
 import { reviewUnmarked } from '../targets/egressip/unmarked.ts';
+import { dryRunActions, scheduleDryRuns } from './dry-run.ts';
 import { evidenceOf, needOf } from './evidence.ts';
 import { poolsLeaderOf } from './hand-back.ts';
 import { judge } from './pause.ts';
@@ -35,12 +36,12 @@ function missingPaths({ way, standing }: State, settings: EvidenceSettings): rea
   );
 }
 
-/** The probe, the look and the saving that are due. Writing does not wait for the record. */
+/** The probes, the look and the saving that are due. Writing does not wait for the record. */
 export function wayActions(state: State): readonly WayAction[] {
   const { standing } = state;
   const { settings, unsaved } = standing;
   if (settings === undefined) return [];
-  const actions: WayAction[] = [...probeActions(state, settings.record)];
+  const actions: WayAction[] = [...probeActions(state, settings.record), ...dryRunActions(state)];
   if (isDue(state, standing.lookAtMs)) {
     standing.lookAtMs = Infinity;
     actions.push({ kind: 'Look', paths: missingPaths(state, settings) });
@@ -81,6 +82,7 @@ export function finishLook(state: State, { answers, unsaved, atMs }: Looked): vo
   standing.builtIn = builtInOf(all, atMs);
   standing.poolsLeaderMs = poolsLeaderOf(state, all);
   observeWebhook(standing, hasWebhook(all));
+  scheduleDryRuns(state);
   reviewUnmarked(state);
   if (obstacle !== obstacleTo(state, true))
     for (const { egressIP } of state.claims.claims.values()) state.enqueue(egressIP);

@@ -8,7 +8,7 @@ import type { KubeAnswer, KubeRequest } from '../../../core/ports.ts';
 import { printable } from '../../../core/sentences.ts';
 import type { Metric } from '../../../core/service.ts';
 import type { ProbeAction, Probed } from '../reconcile/actions.ts';
-import { mergePatch } from '../reconcile/requests.ts';
+import { dryRunOf, mergePatch } from '../reconcile/requests.ts';
 import { gauge } from '../state/counters.ts';
 import type { Standing } from '../state/standing.ts';
 import { remindOfUnmarked } from '../targets/egressip/unmarked.ts';
@@ -32,8 +32,7 @@ export function probeActions({ standing }: State, record: string): readonly Prob
 
 /** A dry run stores nothing. It removes the annotation, so only the webhook can have added it. */
 export function probeRequest(record: string): KubeRequest {
-  const request = mergePatch(record, { metadata: { annotations: { [WEBHOOK_EXPIRES]: null } } });
-  return { ...request, path: `${request.path}&dryRun=All` };
+  return dryRunOf(mergePatch(record, { metadata: { annotations: { [WEBHOOK_EXPIRES]: null } } }));
 }
 
 export function finishProbe(state: State, { answer, atMs }: Probed): void {

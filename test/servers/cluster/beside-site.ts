@@ -250,9 +250,7 @@ export class Site extends Cluster {
   /** All write requests of both controllers so far, also those that changed nothing. */
   get writes(): readonly Audited[] {
     const leases = BUILT_IN_LEASE.slice(0, BUILT_IN_LEASE.lastIndexOf('/'));
-    return auditedIn(this.plane).filter(
-      ({ path }) => !path.startsWith(leases) && !path.includes('dryRun=All'),
-    );
+    return auditedIn(this.plane).filter(({ path }) => !path.startsWith(leases));
   }
 
   /** Until neither controller has written for `ms`. */
