@@ -1,4 +1,4 @@
-/** Beside policies and controllers that keep, strip or revert a field, no write loops in silence. */
+/** Beside policies and controllers that keep, strip or revert a field, no write loops unseen. */
 import assert from 'node:assert/strict';
 import { ROUTINGS } from '../../core/kinds.ts';
 import { seeds, TIMEOUT_MS } from '../seeds.ts';

@@ -1,4 +1,4 @@
-/** All components in virtual time, beside policies and controllers that touch what Sluice writes. */
+/** All components in virtual time, beside policies and controllers that change their writes. */
 import { DRAIN, EGRESS_ASSIGNABLE } from '../../../core/annotations.ts';
 import { serviceNames } from '../../../core/events/event.ts';
 import { type JsonObject, listOf, property, textOf } from '../../../core/json.ts';
