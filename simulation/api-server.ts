@@ -1,6 +1,6 @@
 /** Serves one request as kube-apiserver does: preconditions, patches, validation. */
 import { isObject, type JsonObject, property, textOf } from '../core/json.ts';
-import { CLAIMS, NAMESPACES } from '../core/kinds.ts';
+import { CLAIMS, isDryRun, NAMESPACES } from '../core/kinds.ts';
 import type { Collection, KubeAnswer, KubeObject, KubeRequest } from '../core/ports.ts';
 import { admit, problemOf, withDefaults } from './admission.ts';
 import { hasStatusPath } from './kinds.ts';
@@ -40,9 +40,6 @@ export function serve(
   if (request.method === 'DELETE') return remove(store, place, object, request.body);
   return patch(store, place, split, object, request, review);
 }
-
-export const isDryRun = ({ path }: Pick<KubeRequest, 'path'>): boolean =>
-  path.includes('dryRun=All');
 
 const kindOf = ({ collection }: Place): string => collection.split('/').at(-1) ?? '';
 

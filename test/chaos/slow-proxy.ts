@@ -4,6 +4,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { request } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDryRun } from '../../core/kinds.ts';
 import type { ControlPlane } from '../../dev/controlplane/controlplane.ts';
 
 export interface SlowProxy {
@@ -19,7 +20,7 @@ export async function slowProxy(plane: ControlPlane, longestMs: number): Promise
     const { method = '', url = '' } = asked;
     const { host: _, connection: __, ...headers } = asked.headers;
     const body = await read(asked);
-    const isWrite = method !== 'GET';
+    const isWrite = method !== 'GET' && !isDryRun({ path: url });
     if (isWrite) unanswered += 1;
     try {
       const options = { method, headers, ca: plane.ca, agent: false };

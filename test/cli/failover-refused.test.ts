@@ -1,11 +1,11 @@
 /** The publisher tries a failover as a dry run, and a refusal is known before a node dies. */
 import assert from 'node:assert/strict';
 import { must } from '../../core/assert.ts';
-import { EGRESSIPS, NODES } from '../../core/kinds.ts';
+import { EGRESSIPS, isDryRun, NODES } from '../../core/kinds.ts';
 import type { KubeAnswer, KubeRequest } from '../../core/ports.ts';
 import { type WayName, wayOf } from '../../core/ways.ts';
 import { dryRunMetrics } from '../../services/publisher/way/dry-run.ts';
-import { failure, isDryRun, placeOf, success } from '../../simulation/api-server.ts';
+import { failure, placeOf, success } from '../../simulation/api-server.ts';
 import { begin, pausedUntil, wayWorld } from '../worlds/ways.ts';
 import type { World } from '../worlds/world.ts';
 import { ask } from './direct/ask.ts';

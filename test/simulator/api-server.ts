@@ -6,10 +6,11 @@ import {
   EGRESSIPS,
   EVENTS,
   INFRASTRUCTURES,
+  isDryRun,
   NODES,
 } from '../../core/kinds.ts';
 import type { Clock, Collection, KubeAnswer, KubeObject, KubeRequest } from '../../core/ports.ts';
-import { failure, isDryRun, placeOf, type Review, serve } from '../../simulation/api-server.ts';
+import { failure, placeOf, type Review, serve } from '../../simulation/api-server.ts';
 import { MARK } from './objects.ts';
 import { MutatingStore, type Mutation } from './mutating-store.ts';
 import { isBuiltIn, type PoolsAdmission } from './pools-admission.ts';

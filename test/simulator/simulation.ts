@@ -1,6 +1,6 @@
 /** One simulation: servers, processes, faults and checks. */
 import { isCloud } from '../../core/cloud-private-ip.ts';
-import { INFRASTRUCTURES } from '../../core/kinds.ts';
+import { INFRASTRUCTURES, isDryRun } from '../../core/kinds.ts';
 import type {
   Clock,
   Collection,
@@ -9,7 +9,6 @@ import type {
   KubeRequest,
   WatchEvent,
 } from '../../core/ports.ts';
-import { isDryRun } from '../../simulation/api-server.ts';
 import { CloudController } from '../../simulation/cloud-controller.ts';
 import { SimulatedCloud } from '../../simulation/cloud.ts';
 import { isRead } from '../../dev/emulators/aws/access.ts';

@@ -1,11 +1,10 @@
 /** A world in pools, with the policy or with a webhook that can fail. */
 import { EGRESS_NODE_SELECTOR } from '../../core/annotations.ts';
-import { EGRESSIPS } from '../../core/kinds.ts';
+import { EGRESSIPS, isDryRun } from '../../core/kinds.ts';
 import { WEBHOOK_EXPIRES, withPlaceholders } from '../../core/pools-admission.ts';
 import { wayOf } from '../../core/ways.ts';
 import { webhookFailure } from '../../dev/emulators/built-in/policy.ts';
 import { webhookPath } from '../../services/publisher/report/refusals.ts';
-import { isDryRun } from '../../simulation/api-server.ts';
 import { answer } from '../services/publisher/harness.ts';
 import { begin, keepStatus, RECORD, wayWorld } from './ways.ts';
 import type { World } from './world.ts';

@@ -10,7 +10,7 @@ import {
 } from '../../core/annotations.ts';
 import { serviceNames, type StoredEvent } from '../../core/events/event.ts';
 import { property } from '../../core/json.ts';
-import { EGRESSIPS, EVENTS, NAMESPACES, NODES } from '../../core/kinds.ts';
+import { EGRESSIPS, EVENTS, isDryRun, NAMESPACES, NODES } from '../../core/kinds.ts';
 import type { KubeAnswer, KubeRequest } from '../../core/ports.ts';
 import { type Way, wayOf } from '../../core/ways.ts';
 import { egressIPObject, nodeObject, type NodeOptions } from '../../dev/cluster/objects.ts';
@@ -26,7 +26,6 @@ import type { EvidenceSettings } from '../../services/publisher/state/standing.t
 import type { State } from '../../services/publisher/targets/kinds.ts';
 import { unwatchedTimes, watcherPerform, watcherSources } from '../../services/watcher/adapter.ts';
 import { watcher } from '../../services/watcher/service.ts';
-import { isDryRun } from '../../simulation/api-server.ts';
 import { type Settings, simulated, usualSettings } from '../../simulation/services.ts';
 import {
   type SimulatedService,

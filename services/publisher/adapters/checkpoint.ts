@@ -3,7 +3,7 @@ import { sleep } from '../../../adapters/clock.ts';
 import type { Checkpoints } from '../../../adapters/nats/checkpoint.ts';
 import type { CheckpointLog } from '../../../adapters/nats/log.ts';
 import { property, textOf } from '../../../core/json.ts';
-import { FIELD_MANAGER } from '../../../core/kinds.ts';
+import { FIELD_MANAGER, isDryRun } from '../../../core/kinds.ts';
 import { type Cluster, type KubeAnswer, StaleWriter } from '../../../core/ports.ts';
 import type { Logger } from '../../../runtime/logger.ts';
 
@@ -42,7 +42,7 @@ export class CheckpointWriter {
       const answer = await cluster.request(sent, signal);
       // Without an answer, it may have been written.
       const isWritten = answer.status === 0 || (answer.status >= 200 && answer.status < 300);
-      const isWrite = sent.method !== 'GET' && !sent.path.includes('dryRun=All');
+      const isWrite = sent.method !== 'GET' && !isDryRun(sent);
       if (isWrite && isWritten) this.#wrote();
       return answer;
     };

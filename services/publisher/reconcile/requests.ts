@@ -1,6 +1,6 @@
 /** The requests of the publisher. Each write names Sluice as the manager of the fields. */
 import { RETRY } from '../../../core/annotations.ts';
-import { FIELD_MANAGER } from '../../../core/kinds.ts';
+import { DRY_RUN, FIELD_MANAGER } from '../../../core/kinds.ts';
 import type { KubeRequest } from '../../../core/ports.ts';
 
 export const objectPath = (collection: string, name: string): string =>
@@ -31,7 +31,7 @@ export const mergePatch = (path: string, body: object): KubeRequest => ({
 /** The server judges it like the write itself, and stores nothing. */
 export const dryRunOf = (request: KubeRequest): KubeRequest => ({
   ...request,
-  path: `${request.path}&dryRun=All`,
+  path: `${request.path}&${DRY_RUN}`,
 });
 
 /** This write makes the built-in controller handle an EgressIP again, in assist and in pools. */

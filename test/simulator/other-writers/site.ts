@@ -30,6 +30,7 @@ const OTHER = 'other';
 const MINUTE_MS = 60_000;
 
 /** Changes a copy of an object in place. */
+// oxlint-disable-next-line no-explicit-any -- objects of any kind are edited here, by tests
 export type Edit = (object: any) => void;
 
 export interface Problem {
