@@ -1,6 +1,8 @@
 /** The forms of values that settings have. The description of each says what it allows. */
 import { z } from 'zod';
 import { type Cidr, parseCidr } from '../../core/address.ts';
+import type { Labels } from '../../core/annotations.ts';
+import { parseJson } from '../../core/json.ts';
 import { parseDuration } from '../../core/kube-object.ts';
 import { DOMAIN, readSelector } from '../../core/selector.ts';
 
@@ -87,6 +89,31 @@ export const requiredLabels: Value<string> = z
   .regex(new RegExp(`^(?:${requiredLabel}(?:, ?${requiredLabel})*)?$`))
   .refine((selector) => readSelector(selector)?.problem === undefined)
   .describe('key, key=value or key in (a,b), separated by commas, at most 1,000 characters');
+
+export const MAX_COMMON_KEYS: number = 64;
+export const MAX_ANNOTATION_LENGTH: number = 1_000;
+
+/** Labels or annotations, as a JSON object. */
+function metadata(value: z.ZodString, allowed: string): Value<Labels> {
+  const key = z.string().regex(new RegExp(`^${taintKey}$`));
+  return z
+    .string()
+    .transform((json) => parseJson(json || '{}'))
+    .pipe(z.record(key, value))
+    .refine((map) => Object.keys(map).length <= MAX_COMMON_KEYS)
+    .describe(`a JSON object with at most ${MAX_COMMON_KEYS} ${allowed}`);
+}
+
+export const labelMap: Value<Labels> = metadata(
+  z.string().regex(new RegExp(`^(?:${labelWord})?$`)),
+  'labels',
+);
+
+export const annotationMap: Value<Labels> = metadata(
+  // The chart's schema counts code points.
+  z.string().refine((one) => [...one].length <= MAX_ANNOTATION_LENGTH),
+  `annotations of up to ${MAX_ANNOTATION_LENGTH} characters`,
+);
 
 const platforms: readonly string[] = ['AWS', 'Azure', 'GCP', 'OpenStack', 'None'];
 

@@ -20,12 +20,15 @@ const refused: readonly (readonly [path: string, value: unknown, more?: Values])
   ['podLabels', { 'app.kubernetes.io/part-of': 'network' }],
   ['podLabels', { team: 'two words' }],
   ['commonLabels', { 'app.kubernetes.io/name': 'egress' }],
+  ['commonAnnotations', { 'helm.sh/hook': 'test' }],
+  ['commonAnnotations', { 'k8s.ovn.org/egressip-mark': '50000' }],
+  ['commonAnnotations', { note: 'x'.repeat(1_001) }],
   ['enabeld', true],
 ];
 
 describe('the chart', () => {
   for (const [path, value, more] of refused)
-    it(`refuses ${path}=${JSON.stringify(value)} by name`, async () => {
+    it(`refuses ${path}=${JSON.stringify(value).slice(0, 80)} by name`, async () => {
       const { status, err } = await (await helm3()).template({ [path]: value, ...more });
       assert.notEqual(status, 0);
       // Helm separates the parts of a path with dots or slashes, depending on its version.
@@ -53,28 +56,43 @@ describe('the chart', () => {
     assert.ok(JSON.stringify(all.of('NetworkPolicy')).includes(JSON.stringify(ports)));
   });
 
-  it('gives labels, annotations and a CPU limit to every pod, also as a subchart', async () => {
+  it('gives metadata to every object, and a class and a limit to every pod, as a subchart', async () => {
     const limited = ['watcher', 'assigner', 'publisher', 'bgp', 'awsSync', 'nats', 'ui'];
     const all = await (await helm3()).objects({
       ...allPods,
       ...Object.fromEntries(limited.map((name) => [`${name}.resources.limits.cpu`, 2])),
+      way: 'pools',
+      'poolsWebhook.enabled': true,
+      'poolsWebhook.tls.issuer': 'openshift',
+      'claims.enabled': true,
+      'crds.managed': 'all',
+      'config.SLUICE_MACHINE_API': 'openshift',
+      'awsSync.credentialsRequest': 'aws',
+      'prometheusRule.enabled': true,
+      'dashboard.enabled': true,
+      'poolsWebhook.resources.limits.cpu': 2,
       enabled: true,
       'nats.history.maxSize': '6GB',
       'helperResources.limits.cpu': 2,
       serviceMonitor: { enabled: true, labels: { tier: 'metrics' } },
       commonLabels: { team: 'network', tier: 'any' },
+      commonAnnotations: { ticket: 'CHG1', mesh: 'on' },
+      priorityClassName: 'network',
       podLabels: { tier: 'pod' },
       podAnnotations: { mesh: 'off' },
     });
+    const common = { labels: { team: 'network' }, annotations: { ticket: 'CHG1' } };
     for (const { kind, metadata } of all.all)
-      assert.equal(metadata.labels?.['team'], 'network', `${kind} ${metadata.name}`);
+      assert.partialDeepStrictEqual(metadata, common, `${kind} ${metadata.name}`);
     const pods = ['Deployment', 'StatefulSet', 'Job', 'Pod']
       .flatMap((kind) => all.names(kind).map((name) => all.one(kind, name)))
       .map((object) => object.spec.template ?? object);
     assert.ok(pods.length > 8);
     for (const { metadata, spec } of pods) {
       const labels = { team: 'network', tier: 'pod' };
-      assert.partialDeepStrictEqual(metadata, { labels, annotations: { mesh: 'off' } });
+      const annotations = { ticket: 'CHG1', mesh: 'off' };
+      assert.partialDeepStrictEqual(metadata, { labels, annotations });
+      assert.equal(spec.priorityClassName, 'network');
       for (const { name, resources } of spec.containers) {
         assert.equal(resources.limits.cpu, 2, name);
         assert.ok(resources.limits.memory, name);

@@ -26,6 +26,18 @@
 - name: SLUICE_HISTORY_INITIAL_SIZE
   value: {{ . | quote }}
 {{- end }}
+{{- $labels := dict }}
+{{- range $key, $value := .root.Values.commonLabels }}
+{{- /* The publisher's policies would refuse each new object with a guarded key. */}}
+{{- if not (regexMatch (include "sluice.guardedKeys" $) $key) }}{{ $_ := set $labels $key $value }}{{ end }}
+{{- end }}
+{{- range $name, $map := dict "SLUICE_COMMON_LABELS" $labels "SLUICE_COMMON_ANNOTATIONS" .root.Values.commonAnnotations }}
+{{- with $map }}
+- name: {{ $name }}
+  {{- /* The kubelet would expand `$(NAME)`. */}}
+  value: {{ toJson . | replace "$" `\u0024` | quote }}
+{{- end }}
+{{- end }}
 # In the other ways it has no right on nodes, and a hook restores the labels (ADR 53).
 - name: SLUICE_RESTORE_LABELS
   value: in-assist

@@ -31,6 +31,42 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace 
 {{- end }}
 {{- end -}}
 
+{{/* Matches the labels and annotations that Sluice or OVN-Kubernetes read. */}}
+{{- define "sluice.guardedKeys" -}}
+(^|[.])(sluice[.]dev|k8s[.]ovn[.]org|networking[.]openshift[.]io)/|^kubectl[.]kubernetes[.]io/last-applied-configuration$
+{{- end -}}
+
+{{/* `commonAnnotations`; takes root, and the chart's own `annotations`, which count first. Empty if there are none. */}}
+{{- define "sluice.annotations" -}}
+{{- range $key, $_ := .root.Values.commonAnnotations -}}
+{{- if or (regexMatch (include "sluice.guardedKeys" $) $key) (contains "helm.sh/" $key) -}}
+{{- fail (printf "commonAnnotations cannot have %s, which has a meaning for Sluice, OVN-Kubernetes or Helm" $key) -}}
+{{- end -}}
+{{- end -}}
+{{- with mergeOverwrite (dict) (.root.Values.commonAnnotations | default dict) (.annotations | default dict) }}{{ toYaml . }}{{ end -}}
+{{- end -}}
+
+{{/* The labels and annotations of an object; takes root and component, and perhaps more `labels` and `annotations`. */}}
+{{- define "sluice.metadata" -}}
+labels: {{- mergeOverwrite (include "sluice.labels" . | fromYaml) (.labels | default dict) | toYaml | nindent 2 }}
+{{- with include "sluice.annotations" . }}
+annotations: {{- nindent 2 . }}
+{{- end }}
+{{- end -}}
+
+{{/* For an object without the chart's labels: its `metadata` with `commonLabels` and `commonAnnotations`. Also takes root. */}}
+{{- define "sluice.withCommon" -}}
+{{- $metadata := deepCopy .metadata -}}
+{{- with .root.Values.commonLabels }}{{ $_ := set $metadata "labels" (mergeOverwrite (dict) . ($metadata.labels | default dict)) }}{{ end -}}
+{{- with include "sluice.annotations" (dict "root" .root "annotations" $metadata.annotations) }}{{ $_ := set $metadata "annotations" (fromYaml .) }}{{ end -}}
+{{ toYaml $metadata }}
+{{- end -}}
+
+{{/* The user's annotations of a pod. Empty if there are none. */}}
+{{- define "sluice.podAnnotations" -}}
+{{ include "sluice.annotations" (dict "root" . "annotations" .Values.podAnnotations) }}
+{{- end -}}
+
 {{/* Labels of a pod; takes root, and the chart's own labels as a map. */}}
 {{- define "sluice.podLabels" -}}
 {{- $more := .root.Values.podLabels | default dict -}}
@@ -41,11 +77,6 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace 
 {{- end -}}
 {{- end -}}
 {{ mergeOverwrite (dict) (.root.Values.commonLabels | default dict) .own $more | toYaml }}
-{{- end -}}
-
-{{/* Labels of an object for monitoring; takes root, and more labels, which count before `commonLabels`. */}}
-{{- define "sluice.monitoringLabels" -}}
-{{ mergeOverwrite (include "sluice.labels" (dict "root" .root "component" "monitoring") | fromYaml) (.more | default dict) | toYaml }}
 {{- end -}}
 
 {{/* Resources of the reloader, a hook or the test; takes root, and the defaults cpu, memory and limit. */}}

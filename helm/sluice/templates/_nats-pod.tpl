@@ -31,7 +31,7 @@ metadata:
     {{- if and .Values.networkPolicies.enabled $isPersistent }}
     sluice.dev/network-policies: {{ include "sluice.policySum" $names }}
     {{- end }}
-    {{- with .Values.podAnnotations }}{{ toYaml . | nindent 4 }}{{ end }}
+    {{- with include "sluice.podAnnotations" . }}{{ nindent 4 . }}{{ end }}
 spec:
   serviceAccountName: {{ $full }}-nats
   automountServiceAccountToken: false

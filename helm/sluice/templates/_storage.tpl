@@ -106,3 +106,18 @@ The scheduler does not check that, and a server there would never start.
 {{- if gt $history $room }}{{ div $room 1048576 | max 1 }}MB{{ end -}}
 {{- end -}}
 {{- end -}}
+
+{{/*
+The metadata of the volumes. The API server refuses a change of it, so only a StatefulSet that is certainly new gets
+`commonLabels` and `commonAnnotations`, and keeps them.
+*/}}
+{{- define "sluice.storage.metadata" -}}
+{{- $metadata := dict "name" "data" "labels" (include "sluice.selector" (dict "root" . "component" "nats") | fromYaml) -}}
+{{- $found := lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-nats" (include "sluice.fullname" .)) -}}
+{{- with dig "spec" "volumeClaimTemplates" list $found -}}
+{{- $metadata = pick (first .).metadata "name" "labels" "annotations" -}}
+{{- else -}}
+{{- if include "sluice.seesCluster" . }}{{ $metadata = include "sluice.withCommon" (dict "root" . "metadata" $metadata) | fromYaml }}{{ end -}}
+{{- end -}}
+{{ toYaml $metadata }}
+{{- end -}}

@@ -13,7 +13,7 @@ kind: Deployment
 metadata:
   name: {{ $full }}-{{ $component }}
   namespace: {{ $root.Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
+  {{- include "sluice.metadata" $names | nindent 2 }}
 spec:
   replicas: {{ $values.replicas }}
   strategy:
@@ -48,7 +48,7 @@ spec:
         # Helm 3 does not wait for the single pod of NATS, but for new components, which need it.
         sluice.dev/nats-config: {{ toJson $root.Values.nats | sha256sum | trunc 16 | quote }}
         {{- end }}
-        {{- with $root.Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
+        {{- with include "sluice.podAnnotations" $root }}{{ nindent 8 . }}{{ end }}
     spec:
       serviceAccountName: {{ $full }}-{{ $component }}
       automountServiceAccountToken: {{ include "sluice.usesApi" $component | eq "true" }}
@@ -113,7 +113,7 @@ kind: PodDisruptionBudget
 metadata:
   name: {{ $full }}-{{ $component }}
   namespace: {{ $root.Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
+  {{- include "sluice.metadata" $names | nindent 2 }}
 spec:
   maxUnavailable: 1
   # Pods that are not ready must not block a drain.

@@ -28,6 +28,7 @@
 {{- end }}
 {{- if $annotations }}
 {{- $_ := set $crd.metadata "annotations" (merge $annotations ($crd.metadata.annotations | default dict)) }}
+{{- $_ := set $crd "metadata" (include "sluice.withCommon" (dict "root" $ "metadata" $crd.metadata) | fromYaml) }}
 ---
 {{ toYaml $crd }}
 {{- end }}

@@ -9,16 +9,11 @@
 # OpenShift creates this namespace only after Sluice has enabled FRR, but the Roles need it before.
 apiVersion: v1
 kind: Namespace
-metadata:
-  name: {{ include "sluice.frrNamespace" . | quote }}
-  annotations:
-    helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false,Delete=false
-  labels:
-    # frr-k8s uses the host network.
-    pod-security.kubernetes.io/enforce: privileged
-    pod-security.kubernetes.io/audit: privileged
-    pod-security.kubernetes.io/warn: privileged
-    {{- with .Values.commonLabels }}{{ toYaml . | nindent 4 }}{{ end }}
+{{- $kept := dict "helm.sh/resource-policy" "keep" "argocd.argoproj.io/sync-options" "Prune=false,Delete=false" }}
+{{- /* frr-k8s uses the host network. */}}
+{{- $labels := dict }}
+{{- range list "enforce" "audit" "warn" }}{{ $_ := set $labels (print "pod-security.kubernetes.io/" .) "privileged" }}{{ end }}
+{{- $metadata := dict "name" (include "sluice.frrNamespace" .) "labels" $labels "annotations" $kept }}
+metadata: {{- include "sluice.withCommon" (dict "root" . "metadata" $metadata) | nindent 2 }}
 {{- end }}
 {{- end }}

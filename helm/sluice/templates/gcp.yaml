@@ -6,7 +6,7 @@ kind: ConfigMap
 metadata:
   name: {{ include "sluice.fullname" . }}-gcp
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" (dict "root" . "component" "aws-sync") | nindent 4 }}
+  {{- include "sluice.metadata" (dict "root" . "component" "aws-sync") | nindent 2 }}
 data:
   service_account.json: |
     {

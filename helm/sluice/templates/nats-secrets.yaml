@@ -21,7 +21,7 @@ kind: Secret
 metadata:
   name: {{ $name }}
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
+  {{- include "sluice.metadata" $names | nindent 2 }}
 type: kubernetes.io/tls
 data:
   ca.crt: {{ index $tls "ca.crt" }}
@@ -39,7 +39,7 @@ kind: Secret
 metadata:
   name: {{ $name }}
   namespace: {{ $root.Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
+  {{- include "sluice.metadata" $names | nindent 2 }}
 type: Opaque
 data:
   username: {{ $user | b64enc }}

@@ -13,7 +13,7 @@ kind: ConfigMap
 metadata:
   name: {{ $full }}-nats
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
+  {{- include "sluice.metadata" $names | nindent 2 }}
 data:
   nats.conf: |
     {{- include "sluice.nats.conf" . | nindent 4 }}
@@ -31,7 +31,7 @@ kind: ServiceAccount
 metadata:
   name: {{ $full }}-nats
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
+  {{- include "sluice.metadata" $names | nindent 2 }}
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -39,7 +39,7 @@ kind: Service
 metadata:
   name: {{ $full }}-nats
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
+  {{- include "sluice.metadata" $names | nindent 2 }}
 spec:
   selector: {{- $selector | nindent 4 }}
   ports:
@@ -60,7 +60,7 @@ kind: Service
 metadata:
   name: {{ $full }}-nats-headless
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
+  {{- include "sluice.metadata" $names | nindent 2 }}
 spec:
   clusterIP: None
   # Servers must find each other before any of them is ready.
@@ -77,12 +77,10 @@ kind: {{ if $isSmall }}Deployment{{ else }}StatefulSet{{ end }}
 metadata:
   name: {{ $full }}-nats
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
-  {{- with .Values.nats.restart }}
-  annotations:
-    # The next upgrade sees here that this consent is used up.
-    sluice.dev/restart: {{ toJson . | quote }}
-  {{- end }}
+  {{- /* The next upgrade sees here that this consent is used up. */}}
+  {{- $consent := dict }}
+  {{- with .Values.nats.restart }}{{ $consent = dict "sluice.dev/restart" (toJson .) }}{{ end }}
+  {{- include "sluice.metadata" (dict "root" . "component" "nats" "annotations" $consent) | nindent 2 }}
 spec:
   replicas: {{ $sized.replicas }}
   {{- if $isSmall }}
@@ -110,9 +108,7 @@ spec:
     {{- /* The API server adds apiVersion and kind. Without them, Argo CD stays OutOfSync. */}}
     - apiVersion: v1
       kind: PersistentVolumeClaim
-      metadata:
-        name: data
-        labels: {{- include "sluice.selector" $names | nindent 10 }}
+      metadata: {{- include "sluice.storage.metadata" . | nindent 8 }}
       spec:
         accessModes: [ReadWriteOnce]
         {{- with .Values.nats.storage.className }}
@@ -129,7 +125,7 @@ kind: PodDisruptionBudget
 metadata:
   name: {{ $full }}-nats
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
+  {{- include "sluice.metadata" $names | nindent 2 }}
 spec:
   maxUnavailable: 1
   selector:

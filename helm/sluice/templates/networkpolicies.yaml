@@ -9,7 +9,7 @@ kind: NetworkPolicy
 metadata:
   name: {{ $full }}-default-deny
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" (dict "root" . "component" "network") | nindent 4 }}
+  {{- include "sluice.metadata" (dict "root" . "component" "network") | nindent 2 }}
 spec:
   podSelector:
     matchLabels: {{- toYaml $all | nindent 6 }}
@@ -21,7 +21,7 @@ kind: NetworkPolicy
 metadata:
   name: {{ $full }}-dns
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" (dict "root" . "component" "network") | nindent 4 }}
+  {{- include "sluice.metadata" (dict "root" . "component" "network") | nindent 2 }}
 spec:
   podSelector:
     matchLabels: {{- toYaml $all | nindent 6 }}
@@ -41,7 +41,7 @@ kind: NetworkPolicy
 metadata:
   name: {{ $full }}-{{ $component }}
   namespace: {{ $root.Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
+  {{- include "sluice.metadata" $names | nindent 2 }}
 spec:
   podSelector:
     matchLabels: {{- include "sluice.selector" $names | nindent 6 }}
@@ -89,7 +89,7 @@ kind: NetworkPolicy
 metadata:
   name: {{ $full }}-test
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" (dict "root" . "component" "network") | nindent 4 }}
+  {{- include "sluice.metadata" (dict "root" . "component" "network") | nindent 2 }}
 spec:
   podSelector:
     matchLabels: {{- include "sluice.selector" (dict "root" . "component" "test") | nindent 6 }}
@@ -106,7 +106,7 @@ kind: NetworkPolicy
 metadata:
   name: {{ include "sluice.webhook.name" . }}
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
+  {{- include "sluice.metadata" $names | nindent 2 }}
 spec:
   podSelector:
     matchLabels: {{- include "sluice.selector" $names | nindent 6 }}
@@ -126,7 +126,7 @@ kind: NetworkPolicy
 metadata:
   name: {{ $full }}-ui
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
+  {{- include "sluice.metadata" $names | nindent 2 }}
 spec:
   podSelector:
     matchLabels: {{- include "sluice.selector" $names | nindent 6 }}
@@ -142,7 +142,7 @@ kind: NetworkPolicy
 metadata:
   name: {{ $full }}-nats
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" (dict "root" . "component" "nats") | nindent 4 }}
+  {{- include "sluice.metadata" (dict "root" . "component" "nats") | nindent 2 }}
 spec:
   podSelector:
     matchLabels: {{- toYaml $nats | nindent 6 }}

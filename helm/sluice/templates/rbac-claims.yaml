@@ -1,14 +1,12 @@
 {{- if include "sluice.hasClaims" . }}
 {{- $full := include "sluice.fullname" . }}
-{{- $names := dict "root" . "component" "claims" }}
 # For tenants. They may not write the status of a claim, or read ranges, whose status names other tenants.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: {{ $full }}-claims-edit
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
-    rbac.authorization.k8s.io/aggregate-to-admin: "true"
-    rbac.authorization.k8s.io/aggregate-to-edit: "true"
+  {{- $editors := dict "rbac.authorization.k8s.io/aggregate-to-admin" "true" "rbac.authorization.k8s.io/aggregate-to-edit" "true" }}
+  {{- include "sluice.metadata" (dict "root" . "component" "claims" "labels" $editors) | nindent 2 }}
 rules:
   - apiGroups: [sluice.dev]
     resources: [egressipclaims]
@@ -18,8 +16,8 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: {{ $full }}-claims-view
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
-    rbac.authorization.k8s.io/aggregate-to-view: "true"
+  {{- $viewers := dict "rbac.authorization.k8s.io/aggregate-to-view" "true" }}
+  {{- include "sluice.metadata" (dict "root" . "component" "claims" "labels" $viewers) | nindent 2 }}
 rules:
   - apiGroups: [sluice.dev]
     resources: [egressipclaims]

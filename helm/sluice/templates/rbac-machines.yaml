@@ -4,14 +4,14 @@
 {{- $_ := set $verbs "publisher" (ternary (list "get" "patch") (list "get") (has "routing" (include "sluice.writes" . | splitList " "))) }}
 {{- range $component, $own := $verbs }}
 {{- $name := printf "%s-%s" (include "sluice.fullname" $root) $component }}
-{{- $labels := include "sluice.labels" (dict "root" $root "component" $component) }}
+{{- $metadata := include "sluice.metadata" (dict "root" $root "component" $component) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: {{ $name }}
   namespace: openshift-machine-api
-  labels: {{- $labels | nindent 4 }}
+  {{- $metadata | nindent 2 }}
 rules:
   - apiGroups: [machine.openshift.io]
     resources: [machines]
@@ -22,7 +22,7 @@ kind: RoleBinding
 metadata:
   name: {{ $name }}
   namespace: openshift-machine-api
-  labels: {{- $labels | nindent 4 }}
+  {{- $metadata | nindent 2 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }} }
 subjects:
   - { kind: ServiceAccount, name: {{ $name }}, namespace: {{ $root.Release.Namespace }} }

@@ -9,7 +9,7 @@ kind: Role
 metadata:
   name: {{ $full }}-reader
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" (dict "root" . "component" "reader") | nindent 4 }}
+  {{- include "sluice.metadata" (dict "root" . "component" "reader") | nindent 2 }}
 rules:
   # `kubectl port-forward` reads the pod first.
   - apiGroups: [""]

@@ -8,11 +8,9 @@ kind: ServiceAccount
 metadata:
   name: {{ $full }}-{{ $component }}
   namespace: {{ $root.Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
-  {{- if and (eq $component "aws-sync") $values.roleArn }}
-  annotations:
-    eks.amazonaws.com/role-arn: {{ $values.roleArn | quote }}
-  {{- end }}
+  {{- $role := dict }}
+  {{- with $values.roleArn }}{{ $role = dict "eks.amazonaws.com/role-arn" . }}{{ end }}
+  {{- include "sluice.metadata" (dict "root" $root "component" $component "annotations" $role) | nindent 2 }}
 automountServiceAccountToken: false
 ---
 # For metrics, also of components that are not ready.
@@ -21,8 +19,7 @@ kind: Service
 metadata:
   name: {{ $full }}-{{ $component }}
   namespace: {{ $root.Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
-    sluice.dev/metrics: "true"
+  {{- include "sluice.metadata" (dict "root" $root "component" $component "labels" (dict "sluice.dev/metrics" "true")) | nindent 2 }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true

@@ -10,7 +10,7 @@ kind: Deployment
 metadata:
   name: {{ $full }}-ui
   namespace: {{ .Release.Namespace }}
-  labels: {{- include "sluice.labels" $names | nindent 4 }}
+  {{- include "sluice.metadata" $names | nindent 2 }}
 spec:
   replicas: 1
   revisionHistoryLimit: 3
@@ -25,10 +25,13 @@ spec:
         {{- if .Values.networkPolicies.enabled }}
         sluice.dev/network-policies: {{ include "sluice.policySum" $names }}
         {{- end }}
-        {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
+        {{- with include "sluice.podAnnotations" . }}{{ nindent 8 . }}{{ end }}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
+      {{- with include "sluice.helperPriority" . }}
+      priorityClassName: {{ . }}
+      {{- end }}
       securityContext: {{- include "sluice.podSecurity" . | nindent 8 }}
       {{- with .Values.image.pullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}

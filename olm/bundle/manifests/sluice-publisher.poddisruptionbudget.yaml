@@ -4,12 +4,12 @@ kind: PodDisruptionBudget
 metadata:
   name: sluice-publisher
   labels:
-    app.kubernetes.io/name: sluice
-    app.kubernetes.io/instance: sluice
     app.kubernetes.io/component: publisher
+    app.kubernetes.io/instance: sluice
+    app.kubernetes.io/managed-by: olm
+    app.kubernetes.io/name: sluice
     app.kubernetes.io/part-of: sluice
     app.kubernetes.io/version: 0.16.0
-    app.kubernetes.io/managed-by: olm
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow

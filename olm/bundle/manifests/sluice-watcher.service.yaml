@@ -4,12 +4,12 @@ kind: Service
 metadata:
   name: sluice-watcher
   labels:
-    app.kubernetes.io/name: sluice
-    app.kubernetes.io/instance: sluice
     app.kubernetes.io/component: watcher
+    app.kubernetes.io/instance: sluice
+    app.kubernetes.io/managed-by: olm
+    app.kubernetes.io/name: sluice
     app.kubernetes.io/part-of: sluice
     app.kubernetes.io/version: 0.16.0
-    app.kubernetes.io/managed-by: olm
     sluice.dev/metrics: "true"
 spec:
   clusterIP: None

@@ -2,7 +2,7 @@
 {{- $names := dict "root" . "component" "test" }}
 {{- /* `helm test --logs` reads the log after the pod has ended, and Helm 3 takes every hook for a pod. */}}
 {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation" }}
-{{- $metadata := dict "name" (printf "%s-check" $full) "labels" (include "sluice.labels" $names | fromYaml) }}
+{{- $metadata := set (include "sluice.metadata" $names | fromYaml) "name" (printf "%s-check" $full) }}
 # `helm test`: runs `sluice check`, with the right to read what it asks for, and no other.
 apiVersion: v1
 kind: ServiceAccount
@@ -125,11 +125,14 @@ metadata:
   name: {{ $full }}-test
   namespace: {{ .Release.Namespace }}
   labels: {{- include "sluice.podLabels" (dict "root" . "own" $metadata.labels) | nindent 4 }}
-  annotations: {{- merge $hook (.Values.podAnnotations | default dict) | toYaml | nindent 4 }}
+  annotations: {{- merge $hook (include "sluice.podAnnotations" . | fromYaml) | toYaml | nindent 4 }}
 spec:
   restartPolicy: Never
   serviceAccountName: {{ $full }}-check
   enableServiceLinks: false
+  {{- with include "sluice.helperPriority" . }}
+  priorityClassName: {{ . }}
+  {{- end }}
   securityContext: {{- include "sluice.podSecurity" . | nindent 4 }}
   {{- with .Values.image.pullSecrets }}
   imagePullSecrets: {{- toYaml . | nindent 4 }}
