@@ -22,6 +22,7 @@ export class LogUpkeep {
   readonly #log: NatsLog;
   readonly #logger: Logger;
   #bytes: number | undefined;
+  #certificateEndSeconds: number | undefined;
   #faults: readonly string[] | undefined;
   #streams: readonly StreamHealth[] = [];
 
@@ -36,6 +37,11 @@ export class LogUpkeep {
     return [
       ...gauge('log_stored_bytes', 'The size of all streams on each NATS server.', this.#bytes),
       ...gauge('log_faulty_streams', 'Streams with wrong settings.', this.#faults?.length),
+      ...gauge(
+        'nats_certificate_expiry_seconds',
+        'When the certificate of a NATS server, or its authority, ends; in seconds since 1970.',
+        this.#certificateEndSeconds,
+      ),
       ...this.#streams.flatMap(({ stream, used }) =>
         gauge(
           'log_stream_used_ratio',
@@ -47,7 +53,15 @@ export class LogUpkeep {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    await Promise.all([this.#measure(signal), this.#remove(signal)]);
+    await Promise.all([this.#measure(signal), this.#readCertificate(signal), this.#remove(signal)]);
+  }
+
+  /** An expired certificate fails the handshake, so the last end stays without an answer. */
+  async #readCertificate(signal: AbortSignal): Promise<void> {
+    for (; !signal.aborted; await sleep(MEASURE_MS, signal)) {
+      const endMs = await this.#log.certificateEndMs?.().catch(() => undefined);
+      if (endMs !== undefined) this.#certificateEndSeconds = endMs / 1_000;
+    }
   }
 
   /** Without an answer the last size stays, so that its alert outlasts a failure of NATS. */

@@ -28,6 +28,8 @@ export interface LogOptions {
   readonly credentials?: string;
   /** Paths of PEM files; without an authority those of the system are trusted. */
   readonly tls?: Tls;
+  /** The first certificate of another authority ends the attempts, with UnknownAuthority. */
+  readonly needsTrust?: boolean;
   /** Opens the stream of each connection, instead of a TCP connection to one of the servers. */
   readonly dial?: () => Promise<Duplex>;
   /** Called with the reason of each attempt that failed; another one follows. */
@@ -36,6 +38,10 @@ export interface LogOptions {
   readonly onIgnored?: (why: string) => void;
   /** Ends the attempts. */
   readonly signal?: AbortSignal;
+}
+
+export class UnknownAuthority extends Error {
+  override readonly name = 'UnknownAuthority';
 }
 
 export interface Tls {

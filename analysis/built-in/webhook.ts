@@ -2,8 +2,8 @@
 import type { WebhookHealth } from '../../core/events/outcome.ts';
 import type { BuiltInProblem } from './built-in-problem.ts';
 
-/** The alert SluiceWebhookCertificateExpires has the same time. */
-const EXPIRES_SOON_MS = 14 * 86_400_000;
+/** The alerts about certificates have the same time. */
+export const EXPIRES_SOON_MS = 14 * 86_400_000;
 
 export const expiryOf = ({ expiresMs }: WebhookHealth): string =>
   new Date(expiresMs).toISOString().slice(0, 10);

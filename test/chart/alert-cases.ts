@@ -39,6 +39,7 @@ const well: readonly Series[] = [
     of(service, 'sluice_log_unreadable_events', '0x120'),
     of(service, 'nodejs_eventloop_lag_p99_seconds', '0.3x120'),
   ]),
+  of('publisher', 'sluice_nats_certificate_expiry_seconds', `${15 * 86_400}x120`),
   of('publisher', 'sluice_log_stored_bytes', '6800000000x120'),
   of('publisher', 'sluice_log_stream_used_ratio', '0.8x120', 'stream="SLUICE_BGP"'),
   of('publisher', 'sluice_log_rollbacks_total', '2x120'),
@@ -92,6 +93,9 @@ export const troubles: Readonly<Record<string, readonly Series[]>> = {
   SluiceComponentDown: [of('bgp', 'up', '0x120')],
   SluiceComponentRestarts: [of('assigner', 'process_start_time_seconds', '1000+300x120')],
   SluiceLogUnreachable: [of('watcher', 'sluice_log_connected', '0x120')],
+  SluiceNatsCertificateExpires: [
+    of('publisher', 'sluice_nats_certificate_expiry_seconds', `${13 * 86_400}x120`),
+  ],
   SluiceLogAlmostFull: [of('publisher', 'sluice_log_stored_bytes', '6900000000x120')],
   SluiceKubernetesUnreachable: [of('watcher', 'sluice_kubernetes_silent_seconds', '0+60x120')],
   SluiceNotCaughtUp: [of('publisher', 'sluice_caught_up', '0x120')],

@@ -90,6 +90,7 @@ function metricsOf<State, Input, Action>(
 async function upkeepMetrics(): Promise<readonly Metric[]> {
   const log = {
     storedBytes: async () => 1,
+    certificateEndMs: async () => 1,
     keepStreams: async () => {},
     streamHealth: async () => [{ stream: '', used: 0 }],
   };
