@@ -1,6 +1,12 @@
 /** The HTTP server of a service for the kubelet and Prometheus: /healthz, /readyz, /metrics. */
 import { once } from 'node:events';
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import {
+  createServer,
+  type IncomingMessage,
+  type Server,
+  type ServerOptions,
+  type ServerResponse,
+} from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Check } from '../core/service.ts';
 
@@ -10,7 +16,7 @@ export interface Page {
   readonly text: string;
 }
 
-interface HealthOptions {
+export interface HealthOptions {
   /** 0 = any free port. */
   readonly port: number;
   /** Without it every address of the machine. */
@@ -27,6 +33,8 @@ export interface Health {
   close(): Promise<void>;
 }
 
+export const LIMIT_MS: number = 5_000;
+
 const plain = 'text/plain; charset=utf-8';
 const json = 'application/json';
 
@@ -36,15 +44,20 @@ const json = 'application/json';
  * A client that accepts only JSON gets the checks as that.
  * @throws when the port is taken.
  */
-export async function openHealth(options: HealthOptions): Promise<Health> {
-  const { limitMs = 5_000 } = options;
-  const server = createServer({
-    requestTimeout: limitMs,
-    headersTimeout: limitMs,
-    // Node looks only every 30 s by default whether a request is over its time.
-    connectionsCheckingInterval: limitMs,
-  });
-  server.timeout = limitMs;
+export function openHealth(options: HealthOptions): Promise<Health> {
+  return listenWith(createServer(limitsOf(options)), options);
+}
+
+export const limitsOf = ({ limitMs = LIMIT_MS }: HealthOptions): ServerOptions => ({
+  requestTimeout: limitMs,
+  headersTimeout: limitMs,
+  // Node looks only every 30 s by default whether a request is over its time.
+  connectionsCheckingInterval: limitMs,
+});
+
+/** @throws when the port is taken. */
+export async function listenWith(server: Server, options: HealthOptions): Promise<Health> {
+  server.timeout = options.limitMs ?? LIMIT_MS;
   server.on('request', (request, response) => {
     void answer(options, request, response);
   });

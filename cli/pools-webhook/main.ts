@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import type { Server } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { CertificateFolder } from '../../adapters/certificate-folder.ts';
 import { exit } from '../shared/failure.ts';
-import { CertificateFolder } from './certificate.ts';
 import { MAX_CONNECTIONS, WebhookServer } from './server.ts';
 
 const RELOAD_MS: number = 1_000;
@@ -97,7 +97,7 @@ function healthServerOf(server: WebhookServer): Server {
 
 async function serve(settings: Settings): Promise<void> {
   const stopped = new Promise((resolve) => process.on('SIGTERM', resolve));
-  const folder = new CertificateFolder(settings.certificates, settings.host);
+  const folder = new CertificateFolder(settings.certificates, { host: settings.host });
   const server = new WebhookServer(folder.current);
   await server.listen(settings.port, settings.address);
   await once(healthServerOf(server).listen(settings.healthPort, settings.address), 'listening');

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server, type ServerOptions } from 'node:https';
 import type { Duplex } from 'node:stream';
+import { type Certificate, invalidityOf } from '../../adapters/certificate-folder.ts';
 import { parseJson } from '../../core/json.ts';
 import { Bodies } from './bodies.ts';
-import { type Certificate, invalidityOf } from './certificate.ts';
 import { type Answer, answerTo, failure } from './review.ts';
 
 export const MAX_CONNECTIONS: number = 256;

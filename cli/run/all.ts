@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { isSea } from 'node:sea';
 import { sleep } from '../../adapters/clock.ts';
 import type { Check } from '../../core/service.ts';
+import { environment } from '../../runtime/config/schema.ts';
 import { exit, Failure } from '../shared/failure.ts';
 import type { Terminal } from '../shared/terminal.ts';
 import { type Child, childOf, freePort } from './child.ts';
@@ -23,8 +24,8 @@ export async function runAll(
   const nats = local && (await startNats(local, terminal));
   if (nats) terminal.err(`sluice: for other commands, export NATS_URL=${nats.url}\n`);
   const env = { ...terminal.env, ...(nats && { NATS_URL: nats.url }) };
-  const children = [...ports].map(([name, port]) =>
-    start(name, { ...env, SLUICE_HEALTH_PORT: String(port) }),
+  const children = [...ports].map(([name, port], index) =>
+    start(name, { ...env, SLUICE_HEALTH_PORT: String(port), ...metricsPortOf(env, index) }),
   );
   const over = new AbortController();
   void reportStart(ports, terminal, over.signal);
@@ -47,6 +48,13 @@ async function healthPorts(first: number): Promise<ReadonlyMap<string, number>> 
     return [name, await freePort(first === 0 ? 0 : first + index, 'SLUICE_HEALTH_PORT')];
   });
   return new Map(await Promise.all(entries));
+}
+
+/** These ports count upwards too. A component refuses a value that is no port. */
+function metricsPortOf(env: Terminal['env'], index: number): Terminal['env'] {
+  const { name, usual } = environment.metricsPort;
+  const first = Number(env[name] || usual);
+  return env[environment.metricsTls.name] && first > 0 ? { [name]: String(first + index) } : {};
 }
 
 /** By the IPC channel, the component notices when this process is killed. */

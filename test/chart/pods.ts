@@ -95,7 +95,10 @@ export async function podOf(
 export async function startService(place: PodPlace, service: string, pod: PodSpec): Promise<Pod> {
   const port = await freePort();
   const { folder, program, args, ...given } = await commandOf(place, service, pod);
-  const env = { ...given.env, SLUICE_HEALTH_PORT: String(port) };
+  const secure = 'SLUICE_METRICS_TLS' in given.env && {
+    SLUICE_METRICS_PORT: `${await freePort()}`,
+  };
+  const env = { ...given.env, SLUICE_HEALTH_PORT: String(port), ...secure };
   const url = `http://127.0.0.1:${port}`;
   const child = process_(place, service, pod, [program, ...args], env, () =>
     answers(`${url}/healthz`),

@@ -23,6 +23,7 @@ const refused: readonly (readonly [path: string, value: unknown, more?: Values])
   ['commonAnnotations', { 'helm.sh/hook': 'test' }],
   ['commonAnnotations', { 'k8s.ovn.org/egressip-mark': '50000' }],
   ['commonAnnotations', { note: 'x'.repeat(1_001) }],
+  ['metrics.tls.clientSecret', 'scraper'],
   ['enabeld', true],
 ];
 

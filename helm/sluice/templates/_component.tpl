@@ -44,6 +44,14 @@
 {{- end }}
 - name: SLUICE_HEALTH_PORT
   value: "8080"
+{{- if include "sluice.metricsSecret" .root }}
+- name: SLUICE_METRICS_TLS
+  value: /etc/sluice/metrics
+{{- if .root.Values.requireTls13 }}
+- name: SLUICE_METRICS_MIN_TLS
+  value: TLSv1.3
+{{- end }}
+{{- end }}
 {{- if and (include "sluice.usesApi" .component) (not (and .root.Values.bgp.enabled .root.Values.awsSync.enabled)) }}
 - name: SLUICE_BGP
   value: {{ ternary "without-cloud" "off" .root.Values.bgp.enabled | quote }}
@@ -184,6 +192,11 @@
   mountPath: /etc/sluice/nats
   readOnly: true
 {{- end }}
+{{- if and (include "sluice.metricsSecret" .root) (not (has .component (list "ui" "test"))) }}
+- name: metrics-tls
+  mountPath: /etc/sluice/metrics
+  readOnly: true
+{{- end }}
 {{- if eq .component "watcher" }}
 - name: probes
   mountPath: /etc/sluice/probes
@@ -240,6 +253,11 @@
     secretName: {{ . }}
     # Only the certificate of the CA, not the key.
     items: [{ key: ca.crt, path: ca.crt }]
+{{- end }}
+{{- if and (include "sluice.metricsSecret" .root) (not (has .component (list "ui" "test"))) }}
+# A component also starts without it, because no failover may depend on metrics.
+- name: metrics-tls
+  secret: { secretName: {{ include "sluice.metricsSecret" .root | quote }}, optional: true }
 {{- end }}
 {{- if eq .component "watcher" }}
 - name: probes

@@ -170,6 +170,13 @@ tls://{{ include "sluice.fullname" . }}-nats.{{ .Release.Namespace }}.svc:{{ if 
 {{- end -}}
 {{- end -}}
 
+{{/* The Secret with the certificate for metrics; empty if they are served without TLS. */}}
+{{- define "sluice.metricsSecret" -}}
+{{- $tls := (.Values.metrics).tls | default dict -}}
+{{- if and $tls.clientSecret (not $tls.existingSecret) }}{{ fail "metrics.tls.clientSecret needs metrics.tls.existingSecret" }}{{ end -}}
+{{ $tls.existingSecret | default "" }}
+{{- end -}}
+
 {{/* The restricted SCC of OpenShift accepts only the users of the namespace, and sets one itself. */}}
 {{- define "sluice.podSecurity" -}}
 {{- $user := .Values.runAsUser -}}

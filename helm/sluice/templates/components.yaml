@@ -90,6 +90,10 @@ spec:
           ports:
             - name: http
               containerPort: 8080
+            {{- if include "sluice.metricsSecret" $root }}
+            - name: https
+              containerPort: 8443
+            {{- end }}
           startupProbe:
             httpGet: { path: /healthz, port: http }
             periodSeconds: 1

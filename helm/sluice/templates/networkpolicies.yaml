@@ -47,7 +47,7 @@ spec:
     matchLabels: {{- include "sluice.selector" $names | nindent 6 }}
   policyTypes: [Ingress, Egress]
   ingress:
-    - ports: [{ protocol: TCP, port: 8080 }]
+    - ports: [{ protocol: TCP, port: {{ if include "sluice.metricsSecret" $root }}8443{{ else }}8080{{ end }} }]
       from:
         - namespaceSelector: {{- toYaml $root.Values.networkPolicies.monitoringNamespaces | nindent 12 }}
   egress:
@@ -161,9 +161,12 @@ spec:
       from:
         - podSelector:
             matchLabels: {{- toYaml $nats | nindent 14 }}
+    {{- /* This port has neither TLS nor a login. */}}
+    {{- if not (include "sluice.metricsSecret" .) }}
     - ports: [{ protocol: TCP, port: 8222 }]
       from:
         - namespaceSelector: {{- toYaml .Values.networkPolicies.monitoringNamespaces | nindent 12 }}
+    {{- end }}
   egress:
     - ports: {{ $amongServers }}
       to:

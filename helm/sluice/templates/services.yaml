@@ -25,7 +25,13 @@ spec:
   publishNotReadyAddresses: true
   selector: {{- include "sluice.selector" $names | nindent 4 }}
   ports:
+    {{- if include "sluice.metricsSecret" $root }}
+    - name: https
+      port: 8443
+      targetPort: https
+    {{- else }}
     - name: http
       port: 8080
       targetPort: http
+    {{- end }}
 {{- end }}

@@ -9,7 +9,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { mock } from 'node:test';
 import { MAX_BODY_BYTES, MAX_ENTRIES } from '../../../cli/pools-webhook/bodies.ts';
-import { CertificateFolder, SETTLE_MS } from '../../../cli/pools-webhook/certificate.ts';
+import { CertificateFolder, SETTLE_MS } from '../../../adapters/certificate-folder.ts';
 import { MAX_CONNECTIONS, WebhookServer } from '../../../cli/pools-webhook/server.ts';
 import { egressIPObject } from '../../../dev/cluster/objects.ts';
 import { run } from '../../../dev/controlplane/helm.ts';
@@ -62,7 +62,7 @@ describe('the server of the webhook of pools', () => {
   beforeEach(async () => {
     path = temporaryFolder();
     mount(first);
-    folder = new CertificateFolder(path, 'localhost');
+    folder = new CertificateFolder(path, { host: 'localhost' });
     server = new WebhookServer(folder.current);
     target = { port: await freePort(), agent: new Agent({ keepAlive: true, ca: first.ca }) };
     await server.listen(target.port, '127.0.0.1');
@@ -172,7 +172,7 @@ describe('the server of the webhook of pools', () => {
   it('counts the end of its own authority, and of no other', () => {
     const files = issuedIn(-3, HOUR_MS);
     mount({ ...files, ca: issuedIn(-48).ca + files.ca });
-    const { expiresMs } = new CertificateFolder(path, 'localhost').current;
+    const { expiresMs } = new CertificateFolder(path, { host: 'localhost' }).current;
     assert.equal(expiresMs, new X509Certificate(files.cert).validToDate.getTime() - HOUR_MS);
   });
 

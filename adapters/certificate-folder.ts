@@ -1,11 +1,11 @@
-/** The webhook's certificate, from the folder of a mounted Secret whose files may change. */
+/** The certificate of a server, from the folder of a mounted Secret whose files may change. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
-import { same } from '../../core/json.ts';
+import { same } from '../core/json.ts';
 
-/** A new certificate waits so long, so that the API server learns of its authority first. */
+/** A new certificate waits so long, so that the clients learn of its authority first. */
 export const SETTLE_MS: number = 10_000;
 
 /** A Secret cannot be larger. */
@@ -31,17 +31,24 @@ export function invalidityOf({ beginsMs, expiresMs }: Certificate, nowMs: number
   return '';
 }
 
+interface Demands {
+  /** A DNS name that the certificate must have. */
+  readonly host?: string;
+  /** Whether `ca.crt` must have an authority, by which the server judges its clients. */
+  readonly hasAuthority?: boolean;
+}
+
 export class CertificateFolder {
   current: Certificate;
   readonly #folder: string;
-  readonly #host: string;
+  readonly #demands: Demands;
   #next: { readonly certificate: Certificate; readonly seenMs: number } | undefined;
 
-  /** Throws if the folder has no certificate for `host` with its key. */
-  constructor(folder: string, host: string) {
+  /** Throws if the folder has no such certificate with its key. */
+  constructor(folder: string, demands: Demands) {
     this.#folder = folder;
-    this.#host = host;
-    this.current = certificateOf(filesIn(folder), host);
+    this.#demands = demands;
+    this.current = certificateOf(filesIn(folder), demands);
   }
 
   /** Returns whether `current` has changed. It throws for bad files, and `current` stays. */
@@ -49,7 +56,7 @@ export class CertificateFolder {
     const files = filesIn(this.#folder);
     if (!same(files, this.#next?.certificate.files)) this.#next = undefined;
     if (same(files, this.current.files)) return false;
-    this.#next ??= { certificate: certificateOf(files, this.#host), seenMs: nowMs };
+    this.#next ??= { certificate: certificateOf(files, this.#demands), seenMs: nowMs };
     const { certificate, seenMs } = this.#next;
     const invalidity = invalidityOf(certificate, nowMs);
     if (invalidity !== '') throw new Error(invalidity);
@@ -86,20 +93,20 @@ function certificatesIn(name: string, text: string): readonly X509Certificate[] 
 
 const endOf = ({ validToDate }: X509Certificate): number => validToDate.getTime();
 
-function certificateOf(files: Files, host: string): Certificate {
+function certificateOf(files: Files, { host, hasAuthority }: Demands): Certificate {
   const { cert, key, ca } = files;
   const chain = certificatesIn('tls.crt', cert);
   const [leaf] = chain;
   if (leaf === undefined) throw new Error('tls.crt has no certificate');
   const privateKey = parsed('tls.key', () => createPrivateKey(key));
   if (!leaf.checkPrivateKey(privateKey)) throw new Error('tls.key is not the key of tls.crt');
-  if (leaf.checkHost(host, { subject: 'never' }) === undefined)
+  if (host !== undefined && leaf.checkHost(host, { subject: 'never' }) === undefined)
     throw new Error(`tls.crt lacks the DNS name ${host}`);
   parsed('tls.crt', () => createSecureContext({ cert, key }));
+  const authorities = certificatesIn('ca.crt', ca);
+  if (hasAuthority === true && authorities.length === 0) throw new Error('ca.crt has no authority');
   // During a rotation, ca.crt also has authorities on which this chain does not depend.
-  const issuers = certificatesIn('ca.crt', ca).filter(({ publicKey }) =>
-    chain.some((one) => one.verify(publicKey)),
-  );
+  const issuers = authorities.filter(({ publicKey }) => chain.some((one) => one.verify(publicKey)));
   const trustEndsMs = issuers.length === 0 ? Infinity : Math.max(...issuers.map(endOf));
   const expiresMs = Math.min(trustEndsMs, ...chain.map(endOf));
   return { files, beginsMs: leaf.validFromDate.getTime(), expiresMs };
