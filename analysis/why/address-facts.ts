@@ -10,12 +10,13 @@ interface Question {
   readonly address: string;
   readonly atMs: number | undefined;
   readonly sinceMs: number | undefined;
+  readonly untilMs?: number | undefined;
 }
 
 /** The answer stays the same, whichever facts follow from `nowMs` on. */
 export function neededFacts<One extends Fact>(
   facts: readonly One[],
-  { address, atMs, sinceMs }: Question,
+  { address, atMs, sinceMs, untilMs }: Question,
   nowMs: number,
 ): One[] {
   // A later fact may still take its place before a recent one.
@@ -24,7 +25,7 @@ export function neededFacts<One extends Fact>(
   );
   const asked: Span = {
     fromMs: (atMs ?? sinceMs ?? -Infinity) - MAX_SWAP_MS,
-    untilMs: (atMs ?? Infinity) + MAX_SWAP_MS,
+    untilMs: (atMs ?? untilMs ?? Infinity) + MAX_SWAP_MS,
   };
   const changing = new Set(recent.map(({ object }) => object));
   const byObject = [...Map.groupBy(settled, ({ object }) => object)];

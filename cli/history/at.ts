@@ -1,5 +1,5 @@
 /** `sluice history --at`: the state of an object at a given time, and why. */
-import { contains, type Covered, gapsIn } from '../../analysis/coverage.ts';
+import { contains, type Covered, gapsIn, type Span } from '../../analysis/coverage.ts';
 import type { Read, ReadOptions } from '../../adapters/nats/history-reader.ts';
 import { type Settings, Snapshot } from '../../analysis/snapshot.ts';
 import { addressesOn } from '../../analysis/status.ts';
@@ -23,6 +23,8 @@ export interface HistoryAsk {
   readonly target: Target;
   /** In milliseconds since 1970; undefined = as far as the log goes back. */
   readonly sinceMs: number | undefined;
+  /** The first time that is no longer asked about; absent = now. */
+  readonly untilMs?: number | undefined;
   /** Shows the state at this time; undefined = shows all events. */
   readonly atMs: number | undefined;
   readonly output: 'text' | 'json';
@@ -30,6 +32,11 @@ export interface HistoryAsk {
   /** What archives cover; absent = the events are those of the log. */
   readonly covered?: readonly Covered[];
 }
+
+type Times = Pick<HistoryAsk, 'atMs' | 'sinceMs' | 'untilMs'>;
+
+export const askedSpan = ({ atMs, sinceMs = -Infinity, untilMs = Infinity }: Times): Span =>
+  atMs === undefined ? { fromMs: sinceMs, untilMs } : { fromMs: atMs, untilMs: atMs + 1 };
 
 /** The facts of existing objects that `sluice why` can explain. */
 const explained: ReadonlySet<string> = new Set([

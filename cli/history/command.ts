@@ -11,6 +11,7 @@ import { exit, Failure } from '../shared/failure.ts';
 import { withNamespace } from '../shared/object-name.ts';
 import { output, type Terminal } from '../shared/terminal.ts';
 import { sinceOf } from '../shared/time.ts';
+import type { HistoryAsk } from './at.ts';
 
 export const history = (terminal: Terminal): CommandSpec => ({
   name: 'history',
@@ -31,6 +32,7 @@ export const history = (terminal: Terminal): CommandSpec => ({
   ],
   options: [
     { flags: '--since <time>', description: 'start at: 90s, 1h30m, 2d (ago) or a time (UTC)' },
+    { flags: '--until <time>', description: 'end before this time; same forms as --since' },
     { flags: '--at <time>', description: 'show the state at this time; same forms as --since' },
     {
       flags: '--from <file...>',
@@ -46,6 +48,7 @@ export const history = (terminal: Terminal): CommandSpec => ({
     ['sluice history node/worker-1 --since 2d', 'what happened to a node in the last two days'],
     ["sluice history egressip/prod-web --at '2026-11-29 10:14'", 'where it was then, and why'],
     ['sluice history 203.0.113.10 --at 07:07', 'whose address it was then'],
+    ['sluice history 203.0.113.10 --since 14d --until 7d', 'who had it in that week'],
     ['sluice history 203.0.113.10 --at 2026-03-14 --from *.jsonl.gz', 'the same from archives'],
   ],
   run: async ([word], given) => {
@@ -59,10 +62,12 @@ export const history = (terminal: Terminal): CommandSpec => ({
     const ask = {
       target: targetOf(operand),
       sinceMs: sinceOf(options['since'], nowMs),
+      untilMs: sinceOf(options['until'], nowMs, '--until'),
       atMs: sinceOf(options['at'], nowMs, '--at'),
       output: options['output'] === 'json' ? 'json' : 'text',
       settings: settingsOf(options),
     } as const;
+    checkPeriod(ask);
     const files = listOf(options['from']).map(textOf);
     if (files.length > 0) {
       const { historyFrom } = await import('./archive/read.ts');
@@ -72,9 +77,20 @@ export const history = (terminal: Terminal): CommandSpec => ({
   },
 });
 
+function checkPeriod({ sinceMs = -Infinity, untilMs, atMs }: HistoryAsk): void {
+  if (untilMs === undefined) return;
+  if (atMs !== undefined) throw new Failure(exit.usage, '--until cannot be used with --at');
+  if (untilMs <= sinceMs) throw new Failure(exit.usage, '--until must be later than --since');
+}
+
 async function listIncidents(options: Options, terminal: Terminal): Promise<number> {
-  if (options['at'] !== undefined)
-    throw new Failure(exit.usage, '--at needs a target', 'For the incidents, use --since');
+  const misplaced = ['at', 'until'].find((name) => options[name] !== undefined);
+  if (misplaced !== undefined)
+    throw new Failure(
+      exit.usage,
+      `--${misplaced} needs a target`,
+      'For the incidents, use --since',
+    );
   const ask = {
     sinceMs: sinceOf(options['since'], terminal.nowMs()),
     output: options['output'] === 'json' ? 'json' : 'text',

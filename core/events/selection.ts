@@ -7,6 +7,8 @@ export interface Namespace {
   readonly uid: string;
   readonly labels: Labels;
   readonly createdMs?: number | undefined;
+  /** The client that had set each label when the labels last changed. Absent = none is known. */
+  readonly labellers?: { readonly byKey: Labels } | undefined;
 }
 
 /** Another EgressIP that can select the same pods. */

@@ -9,6 +9,7 @@ import {
 } from '../../analysis/coverage.ts';
 import { neededFacts } from '../../analysis/why.ts';
 import { addressHistoryOf } from '../../cli/history/address.ts';
+import { askedSpan } from '../../cli/history/at.ts';
 import type { Fact } from '../../core/events/fact.ts';
 import { range } from '../bench/measure.ts';
 import { type Draw, draw } from '../simulator/draw.ts';
@@ -52,18 +53,20 @@ describe('a long past', () => {
       const random = draw(seed, 'past');
       const all = randomPast(random);
       const atMs = seed % 2 === 0 ? random.between(0, FACTS) * STEP_MS : undefined;
-      const sinceMs = atMs === undefined ? (FACTS - 10) * STEP_MS : undefined;
+      const untilMs = seed % 4 === 1 ? random.between(10, FACTS) * STEP_MS : undefined;
+      const sinceMs = atMs === undefined ? (untilMs ?? FACTS * STEP_MS) - 10 * STEP_MS : undefined;
+      const asked = askedSpan({ atMs, sinceMs, untilMs });
       let kept: Observation[] = [];
       for (const fact of all) {
         kept.push(fact);
         if (fact.sequence % 20 === 0)
-          kept = neededFacts(kept, { address: ADDRESS, atMs, sinceMs }, fact.atMs);
+          kept = neededFacts(kept, { address: ADDRESS, atMs, sinceMs, untilMs }, fact.atMs);
       }
       const covered = [{ fromMs: 0, untilMs: Infinity, doubts: [] }];
-      const ownersBy = (observations: readonly Observation[]): unknown =>
-        addressHistoryOf({ observations, covered }, ADDRESS, atMs).owners.filter(
-          ({ untilMs }) => untilMs >= (sinceMs ?? 0),
-        );
+      const ownersBy = (observations: readonly Observation[]): unknown => {
+        const { owners, served } = addressHistoryOf({ observations, covered }, ADDRESS, asked);
+        return { owners, served };
+      };
       assert.deepEqual(ownersBy(kept), ownersBy(all), `seed ${seed}`);
       assert.ok(kept.length < FACTS / 4, `seed ${seed} keeps ${kept.length}`);
     }

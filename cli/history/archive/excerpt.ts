@@ -252,14 +252,14 @@ export class Excerpt {
   }
 
   /**
-   * Returns its key. For `--at`, and before `--since`, the last event of each object is enough,
+   * Returns its key. For `--at`, and outside of the period, the last event of each object is enough,
    * except for the incidents that go on.
    */
   #makeRoomFor(read: Read): string {
-    const { atMs, sinceMs = -Infinity, target } = this.#ask;
+    const { atMs, sinceMs = -Infinity, untilMs = Infinity, target } = this.#ask;
     // An incident may have begun before the period.
     const leadMs = target === WHOLE_CLUSTER ? INCIDENT_LEAD_MS : 0;
-    const isListed = atMs === undefined && read.atMs >= sinceMs - leadMs;
+    const isListed = atMs === undefined && read.atMs >= sinceMs - leadMs && read.atMs < untilMs;
     if (isListed) return slotOf(read);
     if (target !== WHOLE_CLUSTER) return read.subject;
     const before = this.#earlier.get(read.subject) ?? [];

@@ -123,6 +123,34 @@ describe('the history of an address', () => {
     }
   });
 
+  it('has each namespace at exactly its times, for any period', async () => {
+    type Stay = { namespace: string; egressIP: string; from: string; until: string };
+    let found = 0;
+    for (const seed of range(seeds(100, 5))) {
+      const { archives, past, times } = await live(seed, false);
+      const [sinceMs = 0, untilMs = 0] = times.slice(0, 2).sort((a, b) => a - b);
+      const words = `${ADDRESS} -o json --since ${sinceMs} --until ${untilMs}`;
+      const { served = [] }: { served?: Stay[] } = JSON.parse(
+        (await askFiles(words, ...archives)).out || '{}',
+      );
+      found += served.length;
+      const ends = served.flatMap(({ from, until }) => [Date.parse(from), Date.parse(until)]);
+      const days = range(120).map((day) => START_MS + day * DAY_MS);
+      for (const atMs of [...ends, ...days].flatMap((ms) => [ms - 1, ms])) {
+        const isAsked = sinceMs <= atMs && atMs < untilMs;
+        const truth = past
+          .ownersAt(atMs)
+          .filter(({ node }) => isAsked && node !== '')
+          .flatMap(({ egressIP, namespaces }) => namespaces.map((one) => `${egressIP} ${one}`));
+        const answer = served
+          .filter(({ from, until }) => Date.parse(from) <= atMs && atMs < Date.parse(until))
+          .map(({ egressIP, namespace }) => `${egressIP} ${namespace}`);
+        assert.deepEqual(answer.sort(), truth.sort(), `seed ${seed} at ${atMs}`);
+      }
+    }
+    assert.ok(found > 0);
+  });
+
   const tailOf = (past: RandomPast) => {
     const filter = { services: [], topics: [] };
     const ask = { filter, sinceMs: undefined, follow: false, output: 'json' } as const;

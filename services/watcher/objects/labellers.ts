@@ -1,0 +1,25 @@
+/** Which client has set each label of a namespace: a label is enough to get a trusted address. */
+import type { Namespace } from '../../../core/events/selection.ts';
+import { same } from '../../../core/json.ts';
+import { managerOf } from '../../../core/kube-object.ts';
+import type { KubeObject } from '../../../core/ports.ts';
+import { namespaceLabelsOf } from './project.ts';
+
+/** The API server sets it, but names the creator of the namespace for it. */
+const NAME_LABEL: string = 'kubernetes.io/metadata.name';
+
+export function withLabellers(object: KubeObject): Namespace {
+  const namespace = namespaceLabelsOf(object);
+  const known = Object.keys(namespace.labels)
+    .filter((key) => key !== NAME_LABEL)
+    .map((key) => [key, managerOf(object, ['metadata', 'labels', key])] as const)
+    .filter(([, client]) => client !== '');
+  if (known.length === 0) return namespace;
+  return { ...namespace, labellers: { byKey: Object.fromEntries(known) } };
+}
+
+/** Other clients alone are no change, so an upgrade or a new owner of a label writes no event. */
+export function recallLabellers(before: Namespace | undefined, now: Namespace): Namespace {
+  const rest = ({ labellers: _, ...namespace }: Namespace): Namespace => namespace;
+  return before !== undefined && same(rest(before), rest(now)) ? before : now;
+}
