@@ -11,8 +11,9 @@ import {
   rangeViews,
 } from '../../analysis/why.ts';
 import { byName } from '../../core/names.ts';
-import { count, list, NONE, printable } from '../../core/sentences.ts';
+import { count, list, NONE } from '../../core/sentences.ts';
 import { warningLines } from '../shared/components.ts';
+import { csvName } from '../shared/csv.ts';
 import { exit } from '../shared/failure.ts';
 import { requireListed } from '../shared/listed.ts';
 import { type Readable, readLatest } from '../shared/read.ts';
@@ -109,15 +110,6 @@ const rowsOf = (
       ];
     }),
   );
-
-/** A spreadsheet would take these for a formula, a number, a date or a truth value. */
-const converted =
-  /^([^a-z]|(true|false)$|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[-. ]?\d+$)/i;
-
-function csvName(name: string): string {
-  const text = printable(converted.test(name) ? `'${name}` : name);
-  return /[",;]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
-}
 
 function textOf(
   reports: readonly RangeReport[],

@@ -24,7 +24,7 @@ import { benchRouting } from './routing.ts';
 import { computing, type Part } from './row.ts';
 import { benchSites } from './sites.ts';
 import { benchSizing } from './sizing.ts';
-import { benchLongLog, benchStatus } from './status.ts';
+import { benchAllowList, benchLongLog, benchStatus } from './status.ts';
 import { benchUi } from './ui.ts';
 import { benchSilentNodes, benchWatcher } from './watcher.ts';
 import { benchWebhook } from './webhook.ts';
@@ -47,6 +47,7 @@ export const parts: Readonly<Record<string, Part>> = {
   'writes-slow-many': () => benchSlowWrites(1_000, 5_000),
   ui: computing(benchUi),
   'status-chart': computing(benchStatus),
+  'allow-list': computing(benchAllowList),
   'status-long': computing(benchLongLog),
   direct: computing(benchDirect),
   northbound: computing(benchNorthbound),

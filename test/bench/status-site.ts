@@ -36,6 +36,8 @@ export interface Site {
   /** What `sluice` needs to connect: the login for people, or only a kubeconfig. */
   readonly envs: Readonly<Record<'login' | 'kubeconfig', NodeJS.ProcessEnv>>;
   readonly watcher: NatsLog;
+  /** Resolves when the assigner has processed these facts. */
+  readonly see: (facts: readonly Fact[]) => Promise<void>;
   /** Takes so many addresses from their nodes, which then work again. */
   readonly move: (addresses: number) => Promise<void>;
   readonly stopAssigner: () => Promise<void>;
@@ -86,7 +88,12 @@ export async function onSite<Result>(
     const login = { NATS_URL: servers.join(), NATS_CA, NATS_USER: 'sre', NATS_PASSWORD };
     const envs = { login, kubeconfig: { KUBECONFIG: plane.kubeconfig } };
     const move = (addresses: number): Promise<void> => failAndReturn(watcher, reader, addresses);
-    return await measure({ envs, watcher, move, stopAssigner: () => system.stopComponents() });
+    const see = async (facts: readonly Fact[]): Promise<void> => {
+      await appendTo(watcher, 'watcher', facts.map(plain));
+      await untilAtRest(reader, await watcher.endOf('watcher'));
+    };
+    const stopAssigner = (): Promise<void> => system.stopComponents();
+    return await measure({ envs, watcher, see, move, stopAssigner });
   } finally {
     for (const close of closers) await close();
   }

@@ -2,10 +2,11 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
+import type { Fact } from '../../core/events/fact.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { bundle } from '../chart/installed.ts';
 import { finish } from '../cli/process.ts';
-import { nodeAt, sees } from './cluster.ts';
+import { nodeAt, sees, tenantAt } from './cluster.ts';
 import { appendTo, plain } from './long-log.ts';
 import { median, range } from './measure.ts';
 import type { Row } from './row.ts';
@@ -105,3 +106,34 @@ export const benchStatus = (): Promise<readonly Row[]> =>
 /** Every object has all events that a stream keeps. Three servers would take long to store them. */
 export const benchLongLog = (): Promise<readonly Row[]> =>
   bench({ servers: 1, rounds: 64 }, 'login', commandsWith(12_000));
+
+const allowList = {
+  line: 'allow-list',
+  expected: /^10\.56\.0\.14,egress-00007,,true,namespace-7,/m,
+  limit: 2 * status.limit,
+};
+
+/** Each EgressIP selects a namespace of its own. */
+export async function benchAllowList(): Promise<readonly Row[]> {
+  const programs = await bundle(temporaryFolder());
+  const namespaces = range(2 * NODES).map((index): Fact => {
+    const name = `namespace-${index}`;
+    const [labels, byKey] = [{ tenant: tenantAt(index) }, { tenant: 'kubectl-label' }];
+    const namespace = { name, uid: name, labels, labellers: { byKey } };
+    return { kind: 'NamespaceLabelsObserved', namespace };
+  });
+  const listed: Fact = { kind: 'NamespaceListObserved', listed: true, tooComplex: false };
+  try {
+    return await onSite(programs, { servers: 1, rounds: 1, nodes: NODES }, async (site) => {
+      await site.see([...namespaces, listed]);
+      const statusMs = await timeOf(programs, site.envs.kubeconfig, status);
+      const listMs = await timeOf(programs, site.envs.kubeconfig, allowList);
+      return [
+        { name: 'allow-list', value: listMs, unit: 'ms', limit: allowList.limit },
+        { name: 'allow-list, status = 1', value: listMs / statusMs, unit: '', limit: 2 },
+      ];
+    });
+  } finally {
+    removeFolder(programs);
+  }
+}

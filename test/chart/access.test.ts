@@ -94,6 +94,15 @@ describe('with nothing but a kubeconfig', function () {
     assert.match(why.out, /10\.0\.7\.1 of web is on worker-1/, why.err);
   });
 
+  it('lists the addresses for a firewall, from the log and from the cluster alike', async () => {
+    const [ofLog, direct] = await Promise.all([
+      sluice('allow-list'),
+      sluice('allow-list --direct'),
+    ]);
+    assert.match(ofLog.out, /^10\.0\.7\.1,web,,true,/m, ofLog.err);
+    assert.deepEqual([ofLog.status, direct], [0, ofLog]);
+  });
+
   it('finds no problem, nor does `helm test` with the rights of its own pod', async () => {
     await system.plane.api.apply(rangeObject('dmz', ['10.0.8.1-9']));
     const found = await sluice('check');
