@@ -111,7 +111,7 @@ export const labelMap: Value<Labels> = metadata(
 
 export const annotationMap: Value<Labels> = metadata(
   // The chart's schema counts code points.
-  z.string().refine((one) => [...one].length <= MAX_ANNOTATION_LENGTH),
+  z.string().refine((one) => Array.from(one).length <= MAX_ANNOTATION_LENGTH),
   `annotations of up to ${MAX_ANNOTATION_LENGTH} characters`,
 );
 

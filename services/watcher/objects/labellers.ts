@@ -8,10 +8,14 @@ import { namespaceLabelsOf } from './project.ts';
 /** The API server sets it, but names the creator of the namespace for it. */
 const NAME_LABEL: string = 'kubernetes.io/metadata.name';
 
+/** Each key is repeated beside its client, and the event must fit on the log. */
+const MAX_LABELLED: number = 100;
+
 export function withLabellers(object: KubeObject): Namespace {
   const namespace = namespaceLabelsOf(object);
   const known = Object.keys(namespace.labels)
     .filter((key) => key !== NAME_LABEL)
+    .slice(0, MAX_LABELLED)
     .map((key) => [key, managerOf(object, ['metadata', 'labels', key])] as const)
     .filter(([, client]) => client !== '');
   if (known.length === 0) return namespace;
@@ -20,6 +24,6 @@ export function withLabellers(object: KubeObject): Namespace {
 
 /** Other clients alone are no change, so an upgrade or a new owner of a label writes no event. */
 export function recallLabellers(before: Namespace | undefined, now: Namespace): Namespace {
-  const rest = ({ labellers: _, ...namespace }: Namespace): Namespace => namespace;
+  const rest = (namespace: Namespace): Namespace => ({ ...namespace, labellers: undefined });
   return before !== undefined && same(rest(before), rest(now)) ? before : now;
 }
