@@ -109,7 +109,7 @@ describe('metrics over TLS', function () {
     assert.equal(await scrapeAll(shown(client)), serialOf(server));
   });
 
-  it('are refused without a certificate, to a stranger, with TLS 1.2 and in plain text', async () => {
+  it('are refused without a certificate, to a stranger, in TLS 1.2 and plain text', async () => {
     const stranger = new Authority(programs, 'company').issue(['DNS:prometheus']);
     for (const more of [{}, shown(stranger), { ...shown(client), maxVersion: 'TLSv1.2' } as const])
       assert.equal(await scrapeAll(more), 'refused');

@@ -57,7 +57,7 @@ describe('the chart', () => {
     assert.ok(JSON.stringify(all.of('NetworkPolicy')).includes(JSON.stringify(ports)));
   });
 
-  it('gives metadata to every object, and a class and a limit to every pod, as a subchart', async () => {
+  it('gives each object metadata, and each pod a class and a limit, as a subchart', async () => {
     const limited = ['watcher', 'assigner', 'publisher', 'bgp', 'awsSync', 'nats', 'ui'];
     const all = await (await helm3()).objects({
       ...allPods,

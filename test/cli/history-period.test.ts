@@ -1,4 +1,4 @@
-/** `history ADDRESS` for an auditor: who had the address in a period, by the real watcher's facts. */
+/** `history ADDRESS` for an auditor: who had it in a period, by the real watcher's facts. */
 import assert from 'node:assert/strict';
 import type { StoredEvent } from '../../core/events/event.ts';
 import type { Fact } from '../../core/events/fact.ts';

@@ -252,8 +252,8 @@ export class Excerpt {
   }
 
   /**
-   * Returns its key. For `--at`, and outside of the period, the last event of each object is enough,
-   * except for the incidents that go on.
+   * Returns its key. For `--at`, and outside of the period, the last event of each object is
+   * enough, except for the incidents that go on.
    */
   #makeRoomFor(read: Read): string {
     const { atMs, sinceMs = -Infinity, untilMs = Infinity, target } = this.#ask;
