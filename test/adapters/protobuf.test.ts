@@ -53,6 +53,13 @@ describe('the body of a message', () => {
     assert.deepEqual(back({ nodeSelector: empty }).nodeSelector, empty);
   });
 
+  it('keeps the clients that have labelled a namespace', () => {
+    const labellers = { byKey: { zone: 'kubectl-label' } };
+    const namespace = { name: 'pay', uid: 'u', labels: { zone: 'pci' }, labellers };
+    const event: Event = { kind: 'NamespaceLabelsObserved', namespace };
+    assert.deepEqual(decode(encode({ event, causes: [], summary: '', atMs: 0 }))?.event, event);
+  });
+
   it('is ignored if a newer version wrote an unknown kind of event', () => {
     const [known] = bodies(plain());
     assert.ok(known);

@@ -12,9 +12,11 @@ import { kubeconfigText } from '../../dev/controlplane/server.ts';
 import { projectPath } from '../../dev/controlplane/services.ts';
 import { type Ran, run } from '../../dev/controlplane/helm.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
+import { eventually } from '../../dev/controlplane/wait.ts';
 import { bundle, type Installed, namespace, openInstalled } from './installed.ts';
 import { type KubeletPort, playKubelet, runningPods } from './kubelet.ts';
 import { type PodSpec, runPod, secretOf } from './pods.ts';
+import { shell } from './runbook.ts';
 
 const onCall = { name: 'olivia', token: 'the-token-of-olivia', groups: ['on-call'] };
 const withClaims = { 'claims.enabled': true };
@@ -180,6 +182,23 @@ describe('with nothing but a kubeconfig', function () {
       out,
       /^WARNING +Sluice's own traffic +Sluice's pods are selected by EgressIP all/m,
     );
+  });
+
+  it('names the client that has given a namespace an address', async () => {
+    const spec = { egressIPs: ['10.0.7.3'], namespaceSelector: { matchLabels: { zone: 'pci' } } };
+    const metadata = { name: 'trusted' };
+    await system.plane.api.apply({
+      apiVersion: 'k8s.ovn.org/v1',
+      kind: 'EgressIP',
+      metadata,
+      spec,
+    });
+    await shell(system, 'kubectl create namespace dev; kubectl label namespace dev zone=pci');
+    let out = '';
+    await eventually('history names kubectl', { everyMs: 500, detail: () => out }, async () => {
+      ({ out } = await sluice('history 10.0.7.3'));
+      return /^dev +trusted .* now +kubectl-label$/m.test(out);
+    });
   });
 
   it('names a right that the publisher has lost', async () => {

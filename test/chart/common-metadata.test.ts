@@ -73,7 +73,8 @@ describe('where each new object needs a label and an annotation', function () {
 
   it('a claim gets its address, and its Events are recorded', async () => {
     const { api } = installed.plane;
-    await api.apply(nodeObject('egress-1', 201, { labels: { [assignable]: '' } }));
+    const labels = { [assignable]: '', 'kubernetes.io/hostname': 'egress-1' };
+    await api.apply(nodeObject('egress-1', 201, { labels }));
     await api.apply(rangeObject('dmz', ['10.0.8.1-9']));
     const claim = claimObject('default', 'web', { range: 'dmz' });
     await api.apply(claim);

@@ -120,6 +120,7 @@ describe('a support bundle', () => {
       { name: 'OTEL_EXPORTER_OTLP_HEADERS', value: 'x-honeycomb-team=hunter2' },
       { name: 'https_proxy', value: 'me:hunter2@proxy:3128' },
       { name: 'NATS_NKEY_SEED', value: 'hunter2' },
+      { name: 'SLUICE_COMMON_ANNOTATIONS', value: '{"note":"hunter2"}' },
       { name: 'SLUICE_PROBE_TIMEOUT', value: '7' },
     ];
     const own = { name: 'sluice-watcher', labels: { [`${APP}part-of`]: 'sluice' } };
