@@ -1,9 +1,12 @@
 /** The publisher tries a failover as a dry run, and a refusal is known before a node dies. */
 import assert from 'node:assert/strict';
+import { AVOID, EGRESS_NODE_SELECTOR } from '../../core/annotations.ts';
 import { must } from '../../core/assert.ts';
+import { AVOID_LINE } from '../../core/avoid.ts';
 import { EGRESSIPS, isDryRun, NODES } from '../../core/kinds.ts';
 import type { KubeAnswer, KubeRequest } from '../../core/ports.ts';
 import { type WayName, wayOf } from '../../core/ways.ts';
+import { itemsIn } from '../../services/publisher/targets/egressip/items.ts';
 import { dryRunMetrics } from '../../services/publisher/way/dry-run.ts';
 import { failure, placeOf, success } from '../../simulation/api-server.ts';
 import { begin, pausedUntil, wayWorld } from '../worlds/ways.ts';
@@ -103,6 +106,32 @@ describe('the dry run of a failover', () => {
     world.label('a', false);
     await world.advance(1_000);
     assert.deepEqual([world.nodesOf('web0'), world.nodesOf('web9')], ['b', 'a']);
+  });
+
+  const denyingNodes =
+    (isWrong: (nodes: readonly string[]) => boolean): Rule =>
+    ({ body }) =>
+      isWrong(itemsIn(body).map(({ node }) => node)) ? denial : undefined;
+
+  it('passes a rule that keeps an address in its pool', async () => {
+    await open('pools');
+    for (const node of ['x', 'y']) world.node(node, { labels: { pool: 'dmz' } });
+    const annotations = { [EGRESS_NODE_SELECTOR]: 'pool=dmz' };
+    world.patch(`${EGRESSIPS}/web0`, { metadata: { annotations } });
+    rule = denyingNodes((nodes) => nodes.includes('a') || nodes.includes('b'));
+    await world.advance(ROUND_MS);
+    assert.deepEqual([(await status()).code, metric()], [0, 0]);
+    rule = denyingNodes((nodes) => nodes.includes('x') || nodes.includes('y'));
+    await world.advance(ROUND_MS);
+    assert.equal(metric(), 1);
+  });
+
+  it('passes a rule that keeps the addresses of an EgressIP apart', async () => {
+    await open('confirmed', undefined, 0);
+    rule = denyingNodes((nodes) => new Set(nodes).size < nodes.length);
+    world.placed('web', 1, 'a', 'b');
+    await world.advance(ROUND_MS);
+    assert.deepEqual([(await status()).code, metric()], [0, 0]);
   });
 
   it('reports a webhook that is down at its second failure', async () => {

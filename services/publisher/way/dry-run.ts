@@ -8,6 +8,7 @@ import { listOf, property, textOf } from '../../../core/json.ts';
 import { EGRESSIPS } from '../../../core/kinds.ts';
 import { cut } from '../../../core/limits.ts';
 import type { KubeRequest } from '../../../core/ports.ts';
+import { compile } from '../../../core/selector.ts';
 import { printable } from '../../../core/sentences.ts';
 import type { Metric } from '../../../core/service.ts';
 import type { DryRun, DryRunAction, DryRunsDone } from '../reconcile/actions.ts';
@@ -94,7 +95,7 @@ function statusRuns(state: State): readonly DryRun[] {
   return sampleOf(state, placed).flatMap((egressIP) => {
     const [first] = egressIP.items;
     if (first === undefined) return [];
-    const node = otherNode(state, first.node);
+    const node = otherNode(state, egressIP);
     const config = state.cloudConfigs.known(first.egressIP);
     const asksCloud = state.mayWrite('cloud') && config?.observed?.owner === egressIP.name;
     const cloud = asksCloud && node !== undefined ? [cloudRun(egressIP, config, node)] : [];
@@ -102,10 +103,14 @@ function statusRuns(state: State): readonly DryRun[] {
   });
 }
 
-/** An egress node if there is one, because a rule may look at the node. */
-function otherNode({ nodes }: State, own: string): string | undefined {
-  const others = [...nodes.values()].filter(({ name, uid }) => uid !== '' && name !== own);
-  return (others.find(({ known }) => known.label !== undefined) ?? others[0])?.name;
+/** A rule may look at the node, so it must be one that a failover could choose. */
+function otherNode({ nodes }: State, { items, nodeSelector }: EgressIPTarget): string | undefined {
+  const selector = compile(nodeSelector);
+  const used = new Set(items.map(({ node }) => node));
+  return nodes
+    .values()
+    .find(({ name, uid, labels }) => uid !== '' && !used.has(name) && selector.matches(labels))
+    ?.name;
 }
 
 /** The first address moves to the node. Without another node, it leaves the status. */

@@ -78,6 +78,7 @@ function observeEgressIP(state: EgressIPState, observed: EgressIP): void {
   const selector = selectorOf(observed);
   if (selector !== egressIP.selector && egressIP.selector !== 'none') writes.retry.atMs = 0;
   egressIP.selector = selector;
+  egressIP.nodeSelector = observed.nodeSelector;
   egressIP.hasInvalidSelector = compile(observed.nodeSelector).problem !== undefined;
   egressIP.addresses = observed.addresses;
   egressIP.placeholders = observed.placeholders ?? 0;

@@ -2,7 +2,7 @@
 import type { ObservedCondition } from '../../../../core/events/bgp.ts';
 import type { Refusal, Transition } from '../../../../core/events/decision.ts';
 import type { NewEvent } from '../../../../core/events/event.ts';
-import type { Item } from '../../../../core/events/fact.ts';
+import type { Item, LabelSelector } from '../../../../core/events/fact.ts';
 import type { Outcome } from '../../../../core/events/outcome.ts';
 import { EGRESSIPS, kinds } from '../../../../core/kinds.ts';
 import type { TimedCondition } from '../../reconcile/conditions.ts';
@@ -84,6 +84,7 @@ export class EgressIPTarget extends EventSubject implements Target {
   reminder = '';
   /** `stored`: the spec has a selector of its own. `hidden`: a write would erase it. */
   selector: 'none' | 'stored' | 'hidden' = 'none';
+  nodeSelector: LabelSelector | undefined = undefined;
   /** Its addresses then keep their nodes, even dead ones. */
   hasInvalidSelector = false;
   /** The status and the mark in the last fact. */
