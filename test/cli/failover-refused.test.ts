@@ -134,6 +134,45 @@ describe('the dry run of a failover', () => {
     assert.deepEqual([(await status()).code, metric()], [0, 0]);
   });
 
+  /** As the policy of 0.15.0 does, which an upgrade with OLM leaves in place. */
+  const denyingAvoid: Rule = ({ path, body }) =>
+    path.startsWith(NODES) && /sluice.dev.{1,2}avoid/.test(JSON.stringify(body))
+      ? denial
+      : undefined;
+
+  function select(name: string, matchExpressions: readonly object[]): void {
+    world.patch(`${EGRESSIPS}/${name}`, { spec: { egressNodeSelector: { matchExpressions } } });
+  }
+
+  it(`in assist tries ${AVOID} with the egress label once a selector has the line`, async () => {
+    await open('assist');
+    rule = denyingAvoid;
+    await world.advance(ROUND_MS);
+    assert.equal(metric(), 0);
+    select('web0', [AVOID_LINE]);
+    await world.advance(ROUND_MS);
+    assert.deepEqual([(await status()).code, metric()], [1, 1]);
+  });
+
+  it(`in assist does not try ${AVOID} while no selector has the line`, async () => {
+    await open('assist');
+    select('web0', [{ key: 'pool', operator: 'DoesNotExist' }]);
+    world.label('a', false);
+    rule = denyingAvoid;
+    await world.advance(ROUND_MS);
+    assert.equal(metric(), 0);
+  });
+
+  it('in assist forgets a refusal when no failover would write to a node', async () => {
+    await open('assist');
+    rule = denying(NODES);
+    await world.advance(ROUND_MS);
+    select('web0', [{ key: 'pool', operator: 'DoesNotExist' }]);
+    world.label('a', false);
+    await world.advance(11_000);
+    assert.equal(metric(), 0);
+  });
+
   it('reports a webhook that is down at its second failure', async () => {
     await open('confirmed');
     rule = (request) => (isDryRun(request) ? failure(500, 'failed calling webhook') : undefined);

@@ -4,6 +4,7 @@
  */
 import { canonicalAddress } from '../../../core/address.ts';
 import { AVOID, EGRESS_ASSIGNABLE } from '../../../core/annotations.ts';
+import { hasAvoidLine } from '../../../core/avoid.ts';
 import { listOf, property, textOf } from '../../../core/json.ts';
 import { EGRESSIPS } from '../../../core/kinds.ts';
 import { cut } from '../../../core/limits.ts';
@@ -33,12 +34,17 @@ const MAX_REFUSAL_LENGTH = 600;
 const writesFailovers = (state: State): boolean =>
   state.mayWrite('statuses') || state.mayWrite('labels');
 
+const hasFailover = (state: State): boolean =>
+  state.mayWrite('labels')
+    ? hostsOf(state).length > 0
+    : state.mayWrite('statuses') && state.holders.size > 0;
+
 /** Follows each complete look, so nothing is tried while the API server is away. */
 export function scheduleDryRuns(state: State): void {
   const { dryRuns, reported } = state.standing;
-  const isPossible = writesFailovers(state) && state.holders.size > 0;
   // Until the first round ends, the log counts.
-  dryRuns.refusal = isPossible ? reported?.failoverRefusal : undefined;
+  const refusal = reported?.failoverRefusal;
+  dryRuns.refusal = refusal !== undefined && hasFailover(state) ? refusal : undefined;
   dryRuns.isDue = Math.abs(state.nowMs - dryRuns.passedMs) >= INTERVAL_MS;
 }
 
@@ -61,19 +67,32 @@ function sampleOf<T extends { readonly name: string }>(state: State, all: readon
   return rotated.slice(0, OBJECTS);
 }
 
-function labelRuns(state: State): readonly DryRun[] {
+/** Once a selector has the line, each failover also sets `AVOID`. */
+const usesAvoid = ({ egressIPs }: State): boolean =>
+  egressIPs
+    .values()
+    .some(
+      ({ uid, selector, nodeSelector }) =>
+        uid !== '' && selector === 'stored' && nodeSelector && hasAvoidLine(nodeSelector),
+    );
+
+/** The nodes that have an address, and that a failover would write to. */
+function hostsOf(state: State): readonly NodeTarget[] {
   const items = state.egressIPs.values().flatMap((egressIP) => egressIP.items);
   const hosts = new Set(items.map(({ node }) => node));
-  const nodes = [...state.nodes.values()].filter(
-    ({ name, uid, isWithheld }) => uid !== '' && hosts.has(name) && !isWithheld,
-  );
-  return sampleOf(state, nodes).map(labelRun);
+  const avoids = usesAvoid(state);
+  return [...state.nodes.values()]
+    .filter(({ name, uid, isWithheld }) => uid !== '' && hosts.has(name) && !isWithheld)
+    .filter(({ known }) => avoids || known.label !== undefined);
 }
 
-/** A node of a pool may lack the label, and is then only avoided. */
-function labelRun(node: NodeTarget): DryRun {
+function labelRuns(state: State): readonly DryRun[] {
+  const avoid = usesAvoid(state) ? 'add' : undefined;
+  return sampleOf(state, hostsOf(state)).map((node) => labelRun(node, avoid));
+}
+
+function labelRun(node: NodeTarget, avoid: 'add' | undefined): DryRun {
   const { name, uid, known } = node;
-  const avoid = known.label === undefined ? 'add' : undefined;
   const step = {
     verb: 'remove',
     value: known.label,
@@ -83,9 +102,8 @@ function labelRun(node: NodeTarget): DryRun {
     decision: 0,
   } as const;
   const isStored = (stored: unknown): boolean =>
-    avoid === undefined
-      ? property(stored, 'metadata', 'labels', EGRESS_ASSIGNABLE) === undefined
-      : property(stored, 'metadata', 'labels', AVOID) !== undefined;
+    property(stored, 'metadata', 'labels', EGRESS_ASSIGNABLE) === undefined &&
+    (avoid === undefined || property(stored, 'metadata', 'labels', AVOID) !== undefined);
   const requests = labelWrite(node, step).requests.map(dryRunOf);
   return { name, target: node, requests, isStored };
 }
