@@ -4,7 +4,7 @@ import type { Claim } from '../core/events/claims.ts';
 import type { Refusal } from '../core/events/decision.ts';
 import type { EgressIP } from '../core/events/fact.ts';
 import type { LabelIndex } from '../services/watcher/selection/by-label.ts';
-import { selectorFor } from '../services/watcher/selection/selectors.ts';
+import { everything, podSelectionOf } from '../services/watcher/selection/selectors.ts';
 import type { Snapshot } from './snapshot.ts';
 import { egressIPsIn, selectedBy, selectedOf } from './why/selections.ts';
 
@@ -47,9 +47,10 @@ export function allowListOf(snapshot: Snapshot, index: LabelIndex): AllowList {
       return { address, ...owner, assigned, ...(isKnown && { namespaces, podSelector }) };
     });
   });
-  const waiting = [...snapshot]
-    .flatMap(({ event }) => (event.kind === 'ClaimObserved' ? ofClaim(event.claim) : []))
-    .filter(({ address, claim }) => !requested.has(`${address} ${claim}`));
+  const used = new Set(ofEgressIPs.map(({ address }) => address));
+  const waiting = [...snapshot].flatMap(({ event }) =>
+    event.kind === 'ClaimObserved' ? ofClaim(event.claim, requested, used, warnings) : [],
+  );
   const keyOf = ({ egressIP, claim, address }: Allowed): string =>
     `${egressIP} ${claim} ${address}`;
   const addresses = [...ofEgressIPs, ...waiting].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
@@ -86,11 +87,7 @@ function addressesOf(
 ): Addresses {
   const assigned = items.flatMap(({ egressIP }) => parseAddress(egressIP)?.text ?? []);
   const usable = new Map(assigned.map((address) => [address, true]));
-  const conflicts = new Map(
-    refusals
-      .filter(({ reason }) => reason === 'HostConflict' || reason === 'AddressInUse')
-      .map(({ address, reason }) => [address, reason]),
-  );
+  const conflicts = new Map(refusals.filter(isOfAnother).map((one) => [one.address, one.reason]));
   const leftOut: string[] = [];
   for (const text of addresses) {
     const address = parseAddress(text)?.text;
@@ -102,14 +99,34 @@ function addressesOf(
   return { usable, leftOut };
 }
 
-/** A claim keeps its addresses while its EgressIP is missing, as after a restore. */
-function ofClaim({ namespace, name, status, podSelector }: Claim): readonly Allowed[] {
-  return (status?.addresses ?? []).map((address) => ({
-    address,
-    egressIP: '',
-    claim: `${namespace}/${name}`,
-    assigned: false,
-    namespaces: [namespace],
-    podSelector: selectorFor('pod', podSelector).description,
-  }));
+/** In assist, the node that hosted an address last may block it by still listing it. */
+const isOfAnother = ({ reason, node, previous, role }: Refusal): boolean =>
+  reason === 'AddressInUse' ||
+  (reason === 'HostConflict' && (node !== previous || role !== undefined));
+
+/**
+ * A claim keeps its addresses while its EgressIP is missing, as after a restore. `requested` has
+ * `ADDRESS CLAIM` for those of its EgressIP, and `used` the addresses of all EgressIPs.
+ */
+function ofClaim(
+  { namespace, name, uid, status, podSelector = everything }: Claim,
+  requested: ReadonlySet<string>,
+  used: ReadonlySet<string>,
+  warnings: string[],
+): readonly Allowed[] {
+  const claim = `${namespace}/${name}`;
+  const addresses = (status?.addresses ?? []).flatMap((text) => {
+    const address = parseAddress(text)?.text;
+    if (requested.has(`${address ?? text} ${claim}`)) return [];
+    if (address !== undefined && !used.has(address)) return address;
+    const because = address === undefined ? 'it is no address' : 'AddressInUse';
+    warnings.push(`${text} of claim ${claim} is left out: ${because}`);
+    return [];
+  });
+  if (addresses.length === 0) return [];
+  const pods = podSelectionOf({ name, uid, namespaceSelector: everything, podSelector })?.pods;
+  if (pods === undefined) warnings.push(`the selector of claim ${claim} is too large to be known`);
+  const selected = pods && { namespaces: [namespace], podSelector: pods.description };
+  const row = { egressIP: '', claim, assigned: false, ...selected };
+  return addresses.map((address) => ({ address, ...row }));
 }

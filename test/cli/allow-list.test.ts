@@ -8,7 +8,7 @@ import { claimObject, rangeObject } from '../../dev/cluster/claim-objects.ts';
 import { assignable, nodeObject } from '../../dev/cluster/objects.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { range } from '../bench/measure.ts';
-import { egressIP } from '../facts.ts';
+import { egressIP, node as anyNode } from '../facts.ts';
 import { logAt } from './all-commands.ts';
 import { ask } from './direct/ask.ts';
 import { node, probe, Scene, seen, synced, where } from './scene.ts';
@@ -55,6 +55,18 @@ describe('sluice allow-list', () => {
       out: '',
       err: 'sluice: there is no EgressIP typo\n',
     });
+  });
+
+  it('keeps an address in assist that its dead node still lists as its own', async () => {
+    const platform = { platform: '', infrastructureName: '', beside: 'assist' } as const;
+    const host = { labels: { [assignable]: '' }, network: '203.0.113', hosts: ['203.0.113.10/32'] };
+    const scene = cluster()
+      .see({ kind: 'PlatformObserved', ...platform }, seen(anyNode('worker-1', 1, host)))
+      .see(seen(anyNode('worker-1', 1, { ...host, ready: false })))
+      .see(egressIP('trusted', ['203.0.113.10', '203.0.113.1'], pci));
+    const { out, err } = await listOf(scene);
+    assert.equal(out, `${HEAD}\n203.0.113.10,trusted,,false,cards pay,every pod\n`);
+    assert.match(err, /203\.0\.113\.1 of EgressIP trusted is left out/);
   });
 
   it('keeps an address that only the status has, and one of unknown pods', async () => {
@@ -136,6 +148,23 @@ describe('sluice allow-list', () => {
         { address: '10.0.8.1', egressIP: '', claim: 'shop/web', assigned: false, ...pods },
         { address: '10.0.7.1', egressIP: 'all', claim: '', assigned: true, ...pods },
       ]);
+    });
+
+    it('holds a claim without an EgressIP to the rules of the other rows', async () => {
+      const values = range(64).map((index) => `${index}`.padEnd(63, 'x'));
+      const matchExpressions = range(16).map((n) => ({ key: `k${n}`, operator: 'In', values }));
+      const claim = {
+        ...claimObject('shop', 'api', { range: 'dmz', podSelector: { matchExpressions } }),
+        status: { addresses: ['=cmd()', '10.0.7.1', '2001:DB8:0::1'] },
+      };
+      const { out, err } = await fromFiles(dumpOf([shop, claim, ...others]));
+      const rows: readonly { claim: string }[] = JSON.parse(out).addresses;
+      assert.deepEqual(
+        rows.filter((row) => row.claim === 'shop/api'),
+        [{ address: '2001:db8::1', egressIP: '', claim: 'shop/api', assigned: false }],
+      );
+      assert.deepEqual(err.match(/\S+(?= of claim shop.api is left out)/g), ['=cmd()', '10.0.7.1']);
+      assert.match(err, /selector of claim shop.api is too large/);
     });
 
     it('prints nothing without the namespaces, or beside a file that is cut off', async () => {
