@@ -5,6 +5,7 @@ import type { Fact } from '../../core/events/fact.ts';
 import type { KubeObject } from '../../core/ports.ts';
 import { ObjectCache } from '../../services/watcher/objects/cache.ts';
 import { namespaceLabelsKind } from '../../services/watcher/objects/kinds.ts';
+import { range } from '../bench/measure.ts';
 import { egressIP, synced, where } from '../facts.ts';
 import { ask } from './direct/ask.ts';
 import { askFiles, plain } from './shipped.ts';
@@ -128,6 +129,34 @@ describe('the history of an address, for a period', () => {
     const lines = plain(shipped.out.trimEnd().split('\n'));
     const { out, err } = await askFiles(`${ADDRESS} -o json ${between(11, 25)}`, lines);
     assert.deepEqual([JSON.parse(out).served, err], [(await answerTo(between(11, 25))).served, '']);
+  });
+
+  it('has the newest times if there are too many, and says since when', async () => {
+    const names = range(1_000).map((index) => `n${index}`);
+    const first: readonly Fact[] = [
+      synced(),
+      ...names.map((name): Fact => {
+        const labels = { zone: 'pci' };
+        return { kind: 'NamespaceLabelsObserved', namespace: { name, uid: name, labels } };
+      }),
+      { kind: 'NamespaceListObserved', listed: true, tooComplex: false },
+    ];
+    const afterMoves = (other: string) => {
+      const moves = range(204).map((index) => on(index % 2 === 0 ? 'worker-1' : other));
+      const all = [...first, ...moves].map((event, index): StoredEvent => {
+        const atMs = Date.parse(timeOf(Math.max(0, index + 1 - first.length)));
+        return { stream: 'watcher', sequence: index + 1, atMs, causes: [], summary: '', event };
+      });
+      const given = { log: logOf(all), nowMs: Date.parse(timeOf(300)) };
+      return ask(['history', ADDRESS, '-o', 'json'], given);
+    };
+    const { out, err } = await afterMoves('');
+    const { owners, served, servedSince } = JSON.parse(out);
+    assert.deepEqual([owners.length, served.length], [204, 100_000]);
+    assert.deepEqual([servedSince, served[0].from], [timeOf(4), timeOf(5)]);
+    assert.ok(err.includes(`--until ${timeOf(4)}`), err);
+    const unbroken = await afterMoves('worker-2');
+    assert.deepEqual([JSON.parse(unbroken.out).served.length, unbroken.err], [1_000, '']);
   });
 
   it('ends the events of a namespace too', async () => {
