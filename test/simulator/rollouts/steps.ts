@@ -155,6 +155,7 @@ export function rolloutsOf(seed: number, usual: Shape, draw: Draw): Plan {
     // This is every second dozen of the seeds, none of which is in a cloud.
     waits: seed % 24 >= 12 ? waitsOf(draw) : {},
   };
-  const chaosMs = (steps.at(-1)?.afterMs ?? 0) + 1;
+  const ends = steps.map(({ kind, afterMs }) => afterMs + (silencesMs.get(kind) ?? 0));
+  const chaosMs = Math.max(0, ...ends) + 1;
   return { seed, shape, steps, chaosMs, shares: constantShares };
 }
