@@ -1,8 +1,8 @@
 /** Routers that miss their probes during edits and drains, judged by each neighbor's table. */
 import assert from 'node:assert/strict';
-import { EGRESSIPS } from '../../core/kinds.ts';
+import { EGRESSIPS, FRR_CONFIGURATIONS } from '../../core/kinds.ts';
 import { planOf } from './plan.ts';
-import { FIRST, type Racks, routedRacks } from './rollouts/racks.ts';
+import { FIRST, type Racks, routedRacks, SECOND } from './rollouts/racks.ts';
 import { isCurrent } from './rollouts/truth.ts';
 import { neighborsOf } from './routing/objects.ts';
 import { configOf, statusOf } from './routing/truth.ts';
@@ -137,5 +137,26 @@ describe('the last old router of a move', () => {
   it('stays if its successor dies unheard before the publisher has written', async () => {
     const { failure } = await simulate(planOf(5_351_800));
     assert.equal(failure, undefined);
+  });
+});
+
+describe('a node that another client has added to the routers during an outage', () => {
+  it('gets no route when the neighbors return', async () => {
+    const racks = await routedRacks(['n1', 'n4']);
+    const { external, fleet, state } = racks;
+    const stranger = fleet.add(racks.zones[0]!.name, 'second');
+    for (const neighbor of [FIRST, SECOND]) external.silentPeers.add(neighbor);
+    external.stir();
+    await racks.pass(6);
+    const widened = { spec: { nodeSelector: { matchLabels: { bgp_router: null } } } };
+    fleet.patch('cudn-bgp-us-east-1a', widened, FRR_CONFIGURATIONS);
+    await racks.pass(1);
+    external.silentPeers.clear();
+    external.stir();
+    for (let seconds = 0; seconds < 90; seconds++) {
+      await state.run(1_000);
+      assert.ok(!racks.hops(FIRST).includes(stranger));
+    }
+    assert.equal(racks.hops(FIRST), 'n1,n4');
   });
 });

@@ -67,7 +67,9 @@ export class Moves {
   #reconsiderDepartures(draft: Draft): void {
     for (const node of draft.observedNodes.difference(draft.nodes)) {
       const isFormer = targetsOf(this.#targets, node).length === 0;
-      if (isFormer && this.#scene.turnOf(node) === undefined) draft.nodes.add(node);
+      // A node without a session may be there because another client has widened the selector.
+      const works = this.#scene.pathsOf(node).some(({ source }) => source === draft.name);
+      if (isFormer && works && this.#scene.turnOf(node) === undefined) draft.nodes.add(node);
     }
   }
 
