@@ -94,7 +94,10 @@ function addressesOf(
     if (address !== undefined && usable.has(address)) continue;
     const conflict = conflicts.get(address ?? '');
     if (address !== undefined && conflict === undefined) usable.set(address, false);
-    else leftOut.push(`${text} of EgressIP ${name} is left out: ${conflict ?? 'it is no address'}`);
+    else
+      leftOut.push(
+        `${text} of EgressIP ${name} is left out: ${conflict ?? 'it is not an address'}`,
+      );
   }
   return { usable, leftOut };
 }
@@ -119,7 +122,7 @@ function ofClaim(
     const address = parseAddress(text)?.text;
     if (requested.has(`${address ?? text} ${claim}`)) return [];
     if (address !== undefined && !used.has(address)) return address;
-    const because = address === undefined ? 'it is no address' : 'AddressInUse';
+    const because = address === undefined ? 'it is not an address' : 'AddressInUse';
     warnings.push(`${text} of claim ${claim} is left out: ${because}`);
     return [];
   });

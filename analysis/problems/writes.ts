@@ -66,7 +66,7 @@ const exists = (snapshot: Snapshot, kind: TopicKind, name: string): boolean =>
   snapshot.latest('watcher', kind, name)?.event.kind.endsWith('Observed') === true;
 
 function failureIn(snapshot: Snapshot, { event }: StoredEvent): readonly Problem[] {
-  // An API server that does not answer is no fault of one object.
+  // An API server that does not answer is not the fault of one object.
   if (!('failing' in event) || event.failing === '' || event.failing === 'unreachable') return [];
   const problemOf = (kind: Kind, object: string, what: string, ...egressIPs: string[]) => [
     {

@@ -50,7 +50,7 @@ async function healthPorts(first: number): Promise<ReadonlyMap<string, number>> 
   return new Map(await Promise.all(entries));
 }
 
-/** These ports count upwards too. A component refuses a value that is no port. */
+/** These ports count upwards too. A component refuses a value that is not a port. */
 function metricsPortOf(env: Terminal['env'], index: number): Terminal['env'] {
   const { name, usual } = environment.metricsPort;
   const first = Number(env[name] || usual);

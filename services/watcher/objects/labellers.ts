@@ -22,7 +22,7 @@ export function withLabellers(object: KubeObject): Namespace {
   return { ...namespace, labellers: { byKey: Object.fromEntries(known) } };
 }
 
-/** Other clients alone are no change, so an upgrade or a new owner of a label writes no event. */
+/** Only new labels count as a change, so an upgrade or a label's new owner writes no event. */
 export function recallLabellers(before: Namespace | undefined, now: Namespace): Namespace {
   const rest = (namespace: Namespace): Namespace => ({ ...namespace, labellers: undefined });
   return before !== undefined && same(rest(before), rest(now)) ? before : now;
