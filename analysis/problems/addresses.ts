@@ -64,9 +64,11 @@ export function addressProblems(snapshot: Snapshot): readonly Problem[] {
         ...about,
         address,
         cause: `${address} of ${name}: ${reason}`,
+        briefCause: reason,
         sharedCause: reason,
         ...originOf(snapshot, egressIP, address, status),
         remedy: `see ${whyCommand(name, address)}`,
+        explainedAt: `egressip/${name}/${address}`,
         nodes: [...new Set([status.decided, status.actual])].filter((node) => node !== ''),
         ...(kind.passes && { sinceMs: status.decidedMs }),
       });

@@ -38,6 +38,7 @@ export const cloudProblems = (snapshot: Snapshot): readonly Problem[] =>
         address,
         nodes: [actual],
         cause: `${address} of ${name}: ${cloudFault}`,
+        briefCause: cloudFault,
         sharedCause: cloudFault,
         remedy: 'read the log of cloud-network-config-controller',
       })),

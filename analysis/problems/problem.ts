@@ -52,6 +52,8 @@ export interface Problem {
   readonly address?: string;
   /** A sentence that names the object, without a full stop. */
   readonly cause: string;
+  /** The cause without the address and its EgressIP, for a card whose title names both. */
+  readonly briefCause?: string;
   /** The reason of the refusal or condition behind it: `NodesFull` for `NoNode`. */
   readonly specificReason?: string;
   /** The cause without the object. Problems with the same one are shown as one entry. */
@@ -60,6 +62,8 @@ export interface Problem {
   readonly root?: string;
   /** What a person can do: half a sentence that begins with a verb; absent = ask `why`. */
   readonly remedy?: string;
+  /** Where the remedy only refers to `sluice why`: the place of that answer on the map. */
+  readonly explainedAt?: string;
   /** The EgressIPs and nodes that it concerns, for commands that are asked about some. */
   readonly egressIPs?: readonly string[];
   readonly nodes?: readonly string[];

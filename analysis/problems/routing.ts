@@ -207,6 +207,7 @@ function sessionProblems(cluster: State, config: ConfigView): readonly Problem[]
             ? `no router node has a BGP session with ${address}`
             : `the BGP session of ${node} with ${address} is ${how}`,
         remedy: `see sluice why ${own}`,
+        explainedAt: own,
       };
     });
 }

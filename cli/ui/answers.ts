@@ -49,9 +49,10 @@ export const answers: Readonly<Record<string, Answer>> = {
     const words = (name: string): readonly string[] =>
       query.getAll(name).flatMap((text) => text.split(' '));
     const changes = { lose, delete: deleted, label: words('label'), unlabel: words('unlabel') };
-    const ask = { ...changes, files: [], output: 'json', settings: live.settings } as const;
+    const [{ settings }, hasParts] = [live, query.has('blocks')];
+    const ask = { ...changes, files: [], output: 'json', settings, hasParts } as const;
     const found = await printed(live, query, signal, (log, terminal) => plan(log, ask, terminal));
-    if (query.has('blocks')) return withFields(found.text, { blocks: found.blocks });
+    if (hasParts) return withFields(found.text, { blocks: found.blocks });
     return query.has('sentences') ? withSentences(found.text, found) : found.text;
   },
   '/api/history': async (live, query, signal) => {

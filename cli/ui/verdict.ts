@@ -9,6 +9,7 @@ import {
   problemRecord,
 } from '../../analysis/problems.ts';
 import { isMismatch } from '../../core/events/mismatch.ts';
+import { partsOf } from '../shared/problem-parts.ts';
 import type { CauseUpdate, VerdictUpdate } from './wire.ts';
 
 /** The page gets no more entries than this. */
@@ -43,6 +44,7 @@ const causeUpdate = ({ lead, effects, severity, summary }: Cause): CauseUpdate =
   ...(lead.sinceMs !== undefined && { sinceMs: lead.sinceMs }),
   severity,
   cause: summary,
+  parts: partsOf(lead, effects.length === 0 ? lead.briefCause : summary),
   count: effects.length,
   ...unassignedAmong([lead, ...effects]),
   effects: effects

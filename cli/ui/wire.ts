@@ -3,10 +3,12 @@ import type { MapAddress, MapChanges, MapEgressIP, MapNode } from '../../analysi
 import type { Problem, ProblemRecord } from '../../analysis/problems.ts';
 import type { Block, Part, Row, Sentence, Table } from '../shared/block-types.ts';
 import type { IncidentRecord } from '../shared/incidents/text.ts';
+import type { ProblemParts, ProblemWithParts } from '../shared/problem-parts.ts';
 import type { BgpReport } from '../status/bgp.ts';
 import type { SummaryLine } from '../status/report.ts';
 
 export type { Block, MapAddress, MapEgressIP, MapNode, Part, ProblemRecord, Row, Sentence, Table };
+export type { ProblemParts, ProblemWithParts };
 
 /** What the page gets on its WebSocket. `present`: the past was played to its end. */
 export interface Message {
@@ -87,7 +89,7 @@ export interface VerdictUpdate {
 }
 
 /** The fields of the leading problem, with a `cause` and a `severity` for all. */
-export interface CauseUpdate extends ProblemRecord {
+export interface CauseUpdate extends ProblemWithParts {
   readonly sinceMs?: number;
   /** How many problems it explains; `effects` has the first hundred. */
   readonly count: number;
@@ -106,6 +108,8 @@ export interface ComponentsUpdate {
   readonly warnings: readonly string[];
   /** Only for objects that were read once: the one of `warnings` that says what is unknown. */
   readonly note?: string | undefined;
+  /** The same in two parts, if it has a long list of what is unknown. */
+  readonly noteParts?: readonly [opening: string, list: string];
   /** Why a node may have died without a fact on the log; absent = the map is current. */
   readonly unconfirmed?: string;
 }

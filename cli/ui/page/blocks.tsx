@@ -40,7 +40,7 @@ function Piece({ part }: { readonly part: Part }) {
   );
 }
 
-const pieces = (parts: readonly Part[] = []) => parts.map((part) => <Piece part={part} />);
+export const pieces = (parts: readonly Part[] = []) => parts.map((part) => <Piece part={part} />);
 
 export function Sentences({ blocks }: { readonly blocks: readonly Block[] }) {
   return blocks.map(
@@ -81,7 +81,7 @@ function NarrowTable({ table }: { readonly table: Table }) {
   );
 }
 
-const textOf = (parts: readonly Part[]): string =>
+export const textOf = (parts: readonly Part[]): string =>
   parts.map((part) => (typeof part === 'string' ? part : part.text)).join('');
 
 /** Two columns, with the others below them. Rows that differ only in their subject are one. */

@@ -1,21 +1,9 @@
-/** Sentences that end with a command, and the button that copies a text. */
-import { lastCommandOf, placeholdersIn } from '../../../core/shell.ts';
+/** A command, and the button that copies a text. */
+import { placeholdersIn } from '../../../core/shell.ts';
 import { useState } from './preact.ts';
 import { useShortNames } from './short-names.ts';
 
 const NOTICE_MS: number = 2_000;
-
-/** Only for Sluice's own advice: a user's text must never be offered as a command. */
-export function Advice({ text }: { readonly text: string }) {
-  const short = useShortNames();
-  const command = lastCommandOf(text);
-  return (
-    <>
-      {short(text.slice(0, text.length - command.length))}
-      {command !== '' && <Command command={command} />}
-    </>
-  );
-}
 
 interface CommandProps {
   readonly command: string;

@@ -26,7 +26,7 @@ const REFUSED: string =
 const SILENT: string = 'The server does not answer. The page shows what was known before.';
 
 export function Headline({ model, outage, futureMs, place, go }: Props) {
-  const { warnings, note } = model.components;
+  const { warnings, note, noteParts } = model.components;
   const isPast = place.atMs !== undefined;
   const silentMs = isPast && model.moment !== undefined ? undefined : outage?.sinceMs;
   const { isWell, sentence } = verdictOf(model, silentMs);
@@ -62,20 +62,22 @@ export function Headline({ model, outage, futureMs, place, go }: Props) {
       )}
       {!isBeforeLog(model) &&
         warnings.map((text) =>
-          text === note || unasked ? <Note text={text} /> : <p class="warning">{text}</p>,
+          text === note && noteParts !== undefined ? (
+            <FoldedNote parts={noteParts} />
+          ) : (
+            <p class={text === note || unasked ? 'note' : 'warning'}>{text}</p>
+          ),
         )}
     </header>
   );
 }
 
 /** The list of unknown kinds is long, so it opens on demand. */
-function Note({ text }: { readonly text: string }) {
-  const [start, ...rest] = text.split(/ (?=Also unknown)/);
-  if (rest.length === 0) return <p class="note">{text}</p>;
+function FoldedNote({ parts: [opening, list] }: { readonly parts: readonly [string, string] }) {
   return (
     <details class="note">
-      <summary>{start} Some objects are unknown.</summary>
-      {rest}
+      <summary>{opening} Some objects are unknown.</summary>
+      {list}
     </details>
   );
 }

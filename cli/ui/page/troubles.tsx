@@ -1,8 +1,6 @@
 /** What is wrong, before everything else. */
-import { splitAtOffer } from '../../../core/shell.ts';
-import type { Block, CauseUpdate, ProblemRecord } from '../wire.ts';
-import { Sentences } from './blocks.tsx';
-import { Advice } from './command.tsx';
+import type { Block, CauseUpdate, ProblemParts, ProblemRecord, ProblemWithParts } from '../wire.ts';
+import { pieces, Sentences, textOf } from './blocks.tsx';
 import { useAnswer } from './data/answers.ts';
 import type { Go } from './data/place.ts';
 import { keyOf, type Model } from './data/model.ts';
@@ -15,25 +13,26 @@ import { count, titleOf } from './words.ts';
 
 /** More than this are shown when a person asks for them. */
 const FEW = 12;
+/** Each click shows at most this many more, because the advice of each takes a while. */
+const MORE = 108;
 /** A longer reason needs more room. */
 const MOST_BRIEF = 40;
 const MAX_EFFECTS = 100;
 /** So few affected addresses are named without a click. */
 const MAX_NAMED: number = 3;
 
-const isLong = (text: string): boolean => text.length > MOST_BRIEF;
+const isLong = ({ cause, remedy, offer, explainedAt }: ProblemParts): boolean =>
+  explainedAt !== undefined || textOf([...cause, ...remedy, ...offer]).length > MOST_BRIEF;
+
+const onlyCause = (text: string): ProblemParts => ({ cause: [text], remedy: [], offer: [] });
 
 interface Row {
   readonly on: string;
   readonly what: string;
   readonly who: string;
-  readonly why: string;
-  /** What `sluice why` advises, and for which address if the card has several. */
-  readonly advice?: readonly Block[] | undefined;
-  readonly about?: string;
-  readonly remedy?: string;
-  /** The last clause of the cause, with a command. It may do harm, so it follows the remedy. */
-  readonly offer?: string;
+  readonly parts: ProblemParts;
+  /** The address for which it has the advice of `sluice why`, as `egressip/NAME/ADDRESS`. */
+  readonly unassigned?: string | undefined;
   readonly sinceMs: number;
   readonly isWarning?: boolean;
   readonly group?: Pick<CauseUpdate, 'count' | 'effects'>;
@@ -43,11 +42,7 @@ interface Row {
 type AdviceAnswer = Readonly<Record<string, readonly Block[]>>;
 
 export function Troubles({ model, go }: { readonly model: Model; readonly go: Go }) {
-  const keys = model.verdict.causes.slice(0, FEW).flatMap(({ unassigned }) => unassigned ?? []);
-  const about = [...keys.map((key) => ['about', key] as const), ['blocks', ''] as const];
-  const { answer, isStale } = useAnswer<AdviceAnswer>(keys.length === 0 ? '' : 'advice', about);
-  const rows = rowsOf(model, answer ?? {});
-  return <Cards title="Needs attention" rows={rows} atMs={model.atMs} isStale={isStale} go={go} />;
+  return <Cards title="Needs attention" rows={rowsOf(model)} atMs={model.atMs} go={go} />;
 }
 
 /** Only what the plan causes. */
@@ -63,79 +58,90 @@ interface CardsProps {
   readonly rows: readonly Row[];
   readonly atMs?: number;
   readonly isPlan?: boolean;
-  readonly isStale?: boolean | undefined;
   readonly go: Go;
 }
 
-function Cards({ title, rows, atMs = 0, isPlan = false, isStale, go }: CardsProps) {
-  const short = useShortNames();
-  const [all, setAll] = useState(false);
+function Cards({ title, rows, atMs = 0, isPlan = false, go }: CardsProps) {
+  const [limit, setLimit] = useState(FEW);
   if (rows.length === 0) return null;
-  const shown = all ? rows.slice(0, 1_000) : rows.slice(0, FEW);
+  const batches = Map.groupBy(rows.slice(0, limit), (_, index) => Math.floor(index / FEW));
+  const isAll = rows.length <= limit;
+  const more = `Show ${rows.length <= limit + MORE ? 'all' : 'more of'} ${rows.length}`;
   return (
     <section class={isPlan ? 'troubles foreseen' : 'troubles'} aria-label={title}>
       <h2>{title}</h2>
-      <Renewing isStale={isStale} />
       <ul>
-        {shown.map((row) => {
-          const { on, what, who, why, remedy = '', offer = '', sinceMs, isWarning, group } = row;
-          const Head = on === '' ? 'div' : 'button';
-          return (
-            <li
-              key={`${on} ${what} ${why}`}
-              class={`${isLong(why + remedy + offer) ? 'long' : ''} ${isWarning ? 'mild' : ''}`}
-            >
-              <div class="card">
-                <Head class="head" onClick={() => on && go({ on })}>
-                  <span class="sign" aria-hidden="true">
-                    ▲
-                  </span>
-                  <b>{short(what)}</b>
-                  <span class="who">{short(who)}</span>
-                  {sinceMs > 0 && <span class="since">{age(Math.max(0, atMs - sinceMs))}</span>}
-                  <span class="why">{short(why)}</span>
-                </Head>
-                <ToDo row={row} go={go} />
-                {offer !== '' && (
-                  <p class="remedy">
-                    <Advice text={offer} />
-                  </p>
-                )}
-              </div>
-              {group && <Effects group={group} go={go} />}
-            </li>
-          );
-        })}
+        {[...batches].map(([number, own]) => (
+          <Batch key={number} rows={own} atMs={atMs} go={go} />
+        ))}
       </ul>
       {rows.length > FEW && (
-        <button type="button" class="more" onClick={() => setAll(!all)}>
-          {all ? 'Show fewer' : `Show all ${rows.length}`}
+        <button type="button" class="more" onClick={() => setLimit(isAll ? FEW : limit + MORE)}>
+          {isAll ? 'Show fewer' : more}
         </button>
       )}
     </section>
   );
 }
 
+/** As many cards as the server advises on in one answer. */
+function Batch({ rows, atMs, go }: Required<Pick<CardsProps, 'rows' | 'atMs' | 'go'>>) {
+  const short = useShortNames();
+  const keys = rows.flatMap(({ unassigned }) => unassigned ?? []);
+  const about = [...keys.map((key) => ['about', key] as const), ['blocks', ''] as const];
+  const { answer, isStale } = useAnswer<AdviceAnswer>(keys.length === 0 ? '' : 'advice', about);
+  return rows.map((row) => {
+    const { on, what, who, parts, unassigned = '', sinceMs, isWarning, group } = row;
+    const Head = on === '' ? 'div' : 'button';
+    return (
+      <li
+        key={`${on} ${what} ${textOf(parts.cause)}`}
+        class={`${isLong(parts) ? 'long' : ''} ${isWarning ? 'mild' : ''}`}
+      >
+        <div class="card">
+          <Head class="head" onClick={() => on && go({ on })}>
+            <span class="sign" aria-hidden="true">
+              ▲
+            </span>
+            <b>{short(what)}</b>
+            <span class="who">{short(who)}</span>
+            {sinceMs > 0 && <span class="since">{age(Math.max(0, atMs - sinceMs))}</span>}
+            <span class="why">{pieces(parts.cause)}</span>
+          </Head>
+          <ToDo row={row} advice={answer?.[unassigned] ?? []} isStale={isStale} go={go} />
+          {parts.offer.length > 0 && <p class="remedy">{pieces(parts.offer)}</p>}
+        </div>
+        {group && <Effects group={group} go={go} />}
+      </li>
+    );
+  });
+}
+
+interface ToDoProps {
+  readonly row: Row;
+  readonly advice: readonly Block[];
+  readonly isStale: boolean | undefined;
+  readonly go: Go;
+}
+
 /** The page has a panel for what `sluice why` says, so it links to that in place of the command. */
-function ToDo({ row, go }: { readonly row: Row; readonly go: Go }) {
-  const { advice = [], about = '', remedy = '' } = row;
-  const [reference = '', target] = /(?:^|; )see sluice why (\S+).*$/s.exec(remedy) ?? [];
-  const action = remedy.slice(0, remedy.length - reference.length);
-  if (remedy === '') return null;
+function ToDo({ row: { parts, unassigned = '', group }, advice, isStale, go }: ToDoProps) {
+  const { remedy, explainedAt } = parts;
+  const hasRemedy = remedy.length > 0;
+  if (!hasRemedy && explainedAt === undefined) return null;
+  // A card for several objects must say which one the advice is for.
+  const about = group === undefined ? '' : `${unassigned.split('/').slice(2).join('/')}: `;
   return (
     <div class="remedy">
-      <b>To do:</b> <Advice text={action} />
-      {advice.length > 0 && `${action === '' ? '' : '. '}${about}`}
+      <b>To do:</b> {pieces(remedy)}
+      {advice.length > 0 && `${hasRemedy ? '. ' : ''}${about}`}
       <Sentences blocks={advice} />{' '}
-      {target !== undefined && action === '' && (
-        <button
-          type="button"
-          class="link"
-          onClick={() => go({ on: target.includes('/') ? target : row.on })}
-        >
+      {explainedAt !== undefined && !hasRemedy && (
+        <button type="button" class="link" onClick={() => go({ on: explainedAt })}>
           See why
         </button>
       )}
+      {unassigned !== '' && <Renewing isStale={isStale} />}
     </div>
   );
 }
@@ -161,12 +167,11 @@ const linkTo = ({ object, address }: CauseUpdate['effects'][number]): string =>
   object.startsWith('egressip/') && address !== undefined ? `${object}/${address}` : object;
 
 /** `sluice why` knows nothing of a plan, so it is no remedy here. */
-const plannedRow = (problem: ProblemRecord): Row => ({
+const plannedRow = ({ parts: { cause, remedy, offer }, ...problem }: ProblemWithParts): Row => ({
   on: problem.object.startsWith('component/') ? '' : linkTo(problem),
   what: subjectOf(problem),
   who: '',
-  why: problem.cause,
-  remedy: problem.remedy.startsWith('see sluice why') ? '' : problem.remedy,
+  parts: { cause, remedy, offer },
   sinceMs: 0,
   isWarning: problem.severity === 'warning',
 });
@@ -175,7 +180,7 @@ const lostRow = ({ egressIP, address, because }: PlanAnswer['addresses'][number]
   on: keyOf(egressIP, address),
   what: address,
   who: `${egressIP}, no node`,
-  why: because,
+  parts: onlyCause(because),
   sinceMs: 0,
 });
 
@@ -192,7 +197,7 @@ function lostRows({ addresses, withoutAddress }: PlanAnswer): readonly Row[] {
       on: linkTo(effects[0]),
       what: count(effects.length, 'address', 'addresses'),
       who: 'no node',
-      why: `of EgressIPs that keep ${isLast ? 'no' : 'another'} address`,
+      parts: onlyCause(`of EgressIPs that keep ${isLast ? 'no' : 'another'} address`),
       sinceMs: 0,
       isWarning: !isLast,
       group: { count: effects.length, effects: effects.slice(0, MAX_EFFECTS) },
@@ -200,13 +205,10 @@ function lostRows({ addresses, withoutAddress }: PlanAnswer): readonly Row[] {
   });
 }
 
-const rowsOf = (model: Model, advice: AdviceAnswer): readonly Row[] =>
+const rowsOf = (model: Model): readonly Row[] =>
   model.verdict.causes.map((entry) => {
     const isWarning = entry.severity === 'warning';
-    const { unassigned = '' } = entry;
-    // A card for several objects must say which one the advice is for.
-    const about = entry.count === 0 ? '' : `${unassigned.split('/').slice(2).join('/')}: `;
-    const row = { ...rowOf(model, entry), advice: advice[unassigned], about, isWarning };
+    const row = { ...rowOf(model, entry), unassigned: entry.unassigned, isWarning };
     if (entry.count === 0) return row;
     if (entry.address === undefined) return { ...row, group: entry };
     // The first address or session is only an example.
@@ -217,22 +219,19 @@ const rowsOf = (model: Model, advice: AdviceAnswer): readonly Row[] =>
   });
 
 function rowOf({ egressIPs, nodes }: Model, entry: CauseUpdate): Row {
-  const { object, address, sinceMs = 0 } = entry;
-  const { why: cause, ...advice } = sentencesOf(entry);
+  const { object, address, parts, sinceMs = 0 } = entry;
   const [kind = '', name = ''] = object.split('/');
   const placed = egressIPs.get(name)?.addresses.find((one) => one.address === address);
   if (kind === 'egressip' && placed !== undefined) {
-    const why = cause.replace(`${address} of ${name}: `, '');
     const { address: what, sinceMs: movedMs } = placed;
-    return { on: keyOf(name, what), what, who: name, why, ...advice, sinceMs: sinceMs || movedMs };
+    return { on: keyOf(name, what), what, who: name, parts, sinceMs: sinceMs || movedMs };
   }
   const node = kind === 'node' && address === undefined ? nodes.get(name) : undefined;
   return {
     on: kind === 'component' ? '' : object,
     what: address ?? subjectOf(entry),
     who: node?.zone ?? (address === undefined ? '' : name),
-    why: cause,
-    ...advice,
+    parts,
     sinceMs: sinceMs || (node?.downMs ?? 0),
   };
 }
@@ -242,14 +241,4 @@ function subjectOf({ object, reason }: ProblemRecord): string {
   if (reason === 'Unconfirmed') return 'The map is not live';
   const [kind = '', name = ''] = object.split('/');
   return titleOf(kind, name);
-}
-
-function sentencesOf({
-  object,
-  cause,
-  remedy,
-}: CauseUpdate): Pick<Row, 'why' | 'remedy' | 'offer'> {
-  // The cause of an EgressIP or a claim may end with a tenant's text, which is never a command.
-  const [why, offer] = object.startsWith('egressip') ? [cause, ''] : splitAtOffer(cause);
-  return { why, offer, remedy };
 }

@@ -1,5 +1,5 @@
 /** The answer of `sluice plan`, and the map as it would be then. */
-import type { Block, ProblemRecord } from '../../wire.ts';
+import type { Block, ProblemWithParts } from '../../wire.ts';
 import { keyOf, type Model, withEgressIPs } from './model.ts';
 
 /** As `sluice plan -o json` prints it. */
@@ -7,7 +7,7 @@ export interface PlanAnswer {
   /** The command would exit with 0. */
   readonly safe: boolean;
   readonly blocks: readonly Block[];
-  readonly problems: readonly ProblemRecord[];
+  readonly problems: readonly ProblemWithParts[];
   readonly addresses: readonly {
     readonly address: string;
     readonly egressIP: string;
