@@ -6,6 +6,10 @@ import type { Selector } from './selector.ts';
 export const isControlPlane = (labels: Labels): boolean =>
   ['control-plane', 'master'].some((role) => `node-role.kubernetes.io/${role}` in labels);
 
+/** In a compact cluster the nodes of the control plane are also workers. */
+export const isOnlyControlPlane = (labels: Labels): boolean =>
+  isControlPlane(labels) && !('node-role.kubernetes.io/worker' in labels);
+
 /** `ovnkube-node` does not run on Windows. */
 const isWindows = (labels: Labels): boolean => labels['kubernetes.io/os'] === 'windows';
 

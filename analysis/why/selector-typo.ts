@@ -1,5 +1,5 @@
 /** Finds the label that was probably meant, where a selector matches no node. */
-import type { Labels } from '../../core/annotations.ts';
+import { EGRESS_ASSIGNABLE, type Labels } from '../../core/annotations.ts';
 import type { LabelSelector, Requirement } from '../../core/events/fact.ts';
 import { nearest } from '../../core/names.ts';
 import { compile } from '../../core/selector.ts';
@@ -46,7 +46,8 @@ function similarTo(
   if (operator !== 'In' && operator !== 'Exists') return [];
   const keys = new Set(all.flatMap((labels) => Object.keys(labels)));
   if (!keys.has(key)) {
-    const similar = nearest(key, keys);
+    // OVN-Kubernetes defines this key, so a similar one is the mistake of the nodes.
+    const similar = key === EGRESS_ASSIGNABLE ? undefined : similarKey(key, keys);
     return similar === undefined ? [] : [{ key: similar, operator, values }];
   }
   const known = new Set(
@@ -54,4 +55,22 @@ function similarTo(
   );
   const similar = values.flatMap((value) => nearest(value, known) ?? []);
   return similar.length === 0 ? [] : [{ key, operator, values: similar }];
+}
+
+/** The key on some nodes that was probably meant to be the egress label. */
+export function misspeltEgressLabel({ nodes }: State): string | undefined {
+  const keys = new Set(nodes.values().flatMap(({ labels }) => Object.keys(labels)));
+  keys.delete(EGRESS_ASSIGNABLE);
+  return similarKey(EGRESS_ASSIGNABLE, keys);
+}
+
+/** A long prefix that two keys share does not make them similar, as with the roles of nodes. */
+function similarKey(key: string, keys: ReadonlySet<string>): string | undefined {
+  const prefix = key.slice(0, key.indexOf('/') + 1);
+  const hasSimilarName = (other: string): boolean =>
+    nearest(key.slice(prefix.length), [other.slice(prefix.length)]) !== undefined;
+  return nearest(
+    key,
+    keys.values().filter((other) => !other.startsWith(prefix) || hasSimilarName(other)),
+  );
 }

@@ -56,7 +56,7 @@ function adviceOf(explanation: Explanation): readonly Words[] {
 
 function correctionText({ text, nodes }: SelectorCorrection): string {
   const matches = count(nodes, 'node matches', 'nodes match');
-  return `Did you mean ${text}? ${matches} that; correct the selector.`;
+  return `Did you mean ${text}? ${matches} that; correct the selector, or else the label.`;
 }
 
 const leftOutText = ({ knowsProbes }: Explanation): string =>
@@ -101,11 +101,12 @@ function neededText(together: readonly Remedy[]): string {
   return `${count(together.length, 'thing')} are needed: ${changes.join(', and ')}.`;
 }
 
-const losersOf = (remedies: readonly Remedy[], separator: string): string =>
-  list([...new Set(remedies.flatMap(({ takesFrom }) => takesFrom))], MAX_NAMED, separator);
+/** Who loses by all these changes together. */
+const losersOf = (remedies: readonly Remedy[]): string =>
+  list([...new Set(remedies.flatMap(({ takesFrom }) => takesFrom))], MAX_NAMED, ' and ');
 
 const costlyJointAdvice = (together: readonly Remedy[]): readonly Words[] => [
-  `At the cost of ${losersOf(together, ' and ')}, ${neededText(together)}`,
+  `At the cost of ${losersOf(together)}, ${neededText(together)}`,
 ];
 
 function jointAdvice(together: readonly Remedy[]): readonly Words[] {
@@ -120,7 +121,8 @@ function costlyAdvice(remedies: readonly Remedy[]): readonly Words[] {
   const spares = remedies.filter(({ labels }) => labels !== undefined);
   const mildest = spares.length > 0 ? spares : remedies;
   if (mildest.length === 0) return [];
-  const losers = losersOf(mildest, ' or ');
+  const choices = new Set(mildest.map((remedy) => losersOf([remedy])));
+  const losers = list([...choices], MAX_NAMED, ' or ');
   const cost = `At the cost of ${losers}, it would be placed if: ${alternatives(mildest)}.`;
   return [cost, ...labelCommand(mildest)];
 }

@@ -57,6 +57,31 @@ describe('the advice for an address without a node', () => {
     assert.match(advice, /kubectl label node worker-2 pool=partners --overwrite$/);
   });
 
+  it('names each EgressIP that would lose its spare node', async () => {
+    const scene = sceneOf([{ pool: 'dmz' }, { pool: 'dmz' }], NEW, { pool: 'partners' });
+    scene.see(seen(node('worker-2', 2, { pool: 'dmz' }, { ready: false })));
+    scene.see(egressIP('mail', ['203.0.113.102'], where({ pool: 'dmz' }))).publish();
+    scene.see(seen(node('worker-2', 2, { pool: 'dmz' })));
+    assert.match(await adviceIn(scene), /^At the cost of a spare node of EgressIPs mail, web, it/m);
+  });
+
+  it('offers no drained node', async () => {
+    const scene = sceneOf([{ pool: 'dmz' }, {}, {}], NEW, { tier: 'gold' });
+    for (const n of [1, 2]) scene.see(seen(node(`worker-${n}`, n, {}, { drainReason: 'cordon' })));
+    assert.equal(
+      await adviceIn(scene),
+      'It would be placed if: worker-3 gets tier=gold.\n' +
+        'To label the node, run: kubectl label node worker-3 tier=gold',
+    );
+  });
+
+  it('takes no other role for a misspelling of a role that no node has', async () => {
+    const role = (name: string) => ({ [`node-role.kubernetes.io/${name}`]: '' });
+    const labels = [{ pool: 'dmz', ...role('worker') }];
+    assert.doesNotMatch(await adviceIn(sceneOf(labels, NEW, role('infra'))), /Did you mean/);
+    assert.match(await adviceIn(sceneOf(labels, NEW, role('wroker'))), /Did you mean \S+worker/);
+  });
+
   it('has no command that rewrites a label of Kubernetes', async () => {
     const zone = 'topology.kubernetes.io/zone';
     const scene = sceneOf([{ pool: 'dmz', [zone]: 'north' }], NEW, { [zone]: 'far-away' });
