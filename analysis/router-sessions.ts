@@ -52,10 +52,11 @@ export function handWrittenRouters(
       .flatMap((name) => state.object('FRRConfiguration', name) ?? [])
       .flatMap(({ spec }) => parseFrrSpec(spec).routers);
     return routers.flatMap(({ vrf, neighbors }) =>
-      neighbors.map(({ peer }) => {
-        const { mayCarry, state: reported } = lookup.get(node, vrf, peer);
-        return { node, neighbor: peer, state: mayCarry ? 'established' : reported };
-      }),
+      neighbors.map(({ peer }) => ({
+        node,
+        neighbor: peer,
+        state: lookup.get(node, vrf, peer).state,
+      })),
     );
   };
   const isExcused = downForAll([...copiesOf.keys()].flatMap(sessionsOf));
@@ -63,7 +64,8 @@ export function handWrittenRouters(
     if (!lookup.running.has(node)) return 'has no ready pod of frr-k8s';
     if (sessions.length === 0) return 'has no BGP neighbor that Sluice can read';
     const missing = sessions
-      .filter((one) => one.state !== 'established' && !isExcused(node, one.neighbor))
+      .filter(({ state }) => state !== 'established' && state !== 'unknown')
+      .filter(({ neighbor }) => !isExcused(node, neighbor))
       .map(({ neighbor }) => neighbor);
     return missing.length === 0 ? '' : `has no BGP session with ${list(missing)}`;
   };

@@ -1,7 +1,7 @@
 /** `sluice nodes`: which egress nodes work, and what each of them hosts. */
 import { unconfirmedOf } from '../../analysis/account.ts';
 import { type NodeReport, nodeReports } from '../../analysis/nodes.ts';
-import { nodeVerdicts, problemsOf } from '../../analysis/problems.ts';
+import { nodeFaults, type Problem, problemsOf } from '../../analysis/problems.ts';
 import { handWrittenRouters } from '../../analysis/router-sessions.ts';
 import type { Settings } from '../../analysis/snapshot.ts';
 import { didYouMean } from '../../core/names.ts';
@@ -33,9 +33,11 @@ export async function nodes(log: Readable, ask: NodesAsk, terminal: Terminal): P
   const unconfirmed = terminal.unconfirmed || unconfirmedOf(snapshot);
   for (const name of ask.names) requireNode(all, name);
   const chosen = all.filter(({ node }) => ask.names.length === 0 || ask.names.includes(node));
-  const shown = unconfirmed === '' ? chosen : chosen.map((node) => doubted(node, unconfirmed));
-  const works = nodeVerdicts(problemsOf(snapshot, terminal.nowMs(), terminal));
-  const isFine = (node: string): boolean => works(node) && !byHand.get(node)?.problem;
+  const faultOf = nodeFaults(problemsOf(snapshot, terminal.nowMs(), terminal));
+  const shown = chosen
+    .map((node) => (unconfirmed === '' ? node : doubted(node, unconfirmed)))
+    .map((node) => withFault(node, faultOf(node.node)));
+  const isFine = (node: string): boolean => !faultOf(node) && !byHand.get(node)?.problem;
   if (ask.output === 'json') writeJson(terminal, shown, 2);
   else terminal.out(textOf(shown, isFine, ask.rows, terminal));
   return unconfirmed === '' && chosen.every(({ node }) => isFine(node)) ? exit.fine : exit.notFine;
@@ -47,6 +49,12 @@ const doubted = (node: NodeReport, reason: string): NodeReport => ({
   ...(node.reachable === true && { reachable: undefined, isUnknown: true }),
   problem: node.problem || `unconfirmed: ${reason}`,
 });
+
+/** A node that makes the command fail has a reason in its row. */
+function withFault(node: NodeReport, fault: Problem | undefined): NodeReport {
+  const hasReason = node.problem !== '' || unwrittenText(node) !== '';
+  return fault === undefined || hasReason ? node : { ...node, problem: fault.cause };
+}
 
 /** Throws Failure 1 when it is not an egress node. */
 export function requireNode(all: readonly NodeReport[], name: string): NodeReport {

@@ -8,6 +8,7 @@ import { changeNode, MINUTE } from '../services/bgp/routed.ts';
 import { ask } from './direct/ask.ts';
 import { drained, headroomOf, planned } from './router-answers.ts';
 import { benchOf, setDrain } from './router-sites.ts';
+import { node } from './scene.ts';
 import { logOf } from './stage.ts';
 
 const LAYER2 = { topology: 'Layer2', layer2: { role: 'Primary', subnets: ['10.60.0.0/16'] } };
@@ -60,6 +61,24 @@ describe('a router of hand-written BGP', () => {
     assert.equal(await code(), 0);
     bench.silentPeers.add('192.0.2.254');
     assert.equal(await code(), 1);
+  });
+
+  it('shows in `sluice nodes` why it must not reboot in its drain', async () => {
+    const bench = await routedByHand('a');
+    changeNode(bench, 'worker-a', { annotations: node('worker-a', 1).annotations });
+    setDrain(bench, 'worker-a', true);
+    const { code, out } = await ask(['nodes', 'worker-a'], { log: logOf(bench.log) });
+    assert.match(out, /^worker-a .* keeps its BGP routes in its drain/m);
+    assert.equal(code, 1);
+  });
+
+  it('has no established session in `sluice nodes` if frr-k8s reports none', async () => {
+    const bench = await routedByHand('ab');
+    bench.observe({ kind: 'KindObserved', plural: 'bgpsessionstates', served: false });
+    const { log, nowMs } = bench;
+    const { code, out } = await ask(['nodes', 'worker-a'], { log: logOf(log), nowMs });
+    assert.match(out, /^worker-a .* not reported /m);
+    assert.equal(code, 0);
   });
 
   it('cannot go as the only one', async () => {

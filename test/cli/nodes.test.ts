@@ -98,11 +98,12 @@ worker-2  yes    yes        cordoned  1          –    –
         .see(egressIP('web', ['203.0.113.100'], where(dmz)))
         .publish(),
     );
-    assert.match(text, /^worker-1 +yes +yes +– +1 of 14 +– +–$/m);
+    assert.match(text, /^worker-1 +yes +yes +– +1 of 14 +– .* no CloudPrivateIPConfig$/m);
   });
 
   it('counts the BGP sessions of routers', async () => {
     const made = BgpBench.withNodes('ab');
+    made.observe(seen(node('worker-b', 2, givenNode('worker-b', 'b').labels)));
     made.config(givenConfig({ zones: zones3.slice(0, 2) }));
     made.silentPeers.add('10.0.2.91');
     await made.rest();
@@ -112,6 +113,7 @@ worker-2  yes    yes        cordoned  1          –    –
     const all = JSON.parse(screen.text()) as readonly NodeReport[];
     const up = all.map(({ sessions }) => sessions.filter((one) => one.established).length);
     assert.deepEqual(up, [2, 1]);
+    assert.match(all[1]?.problem ?? '', /^the BGP session of worker-b with 10\.0\.2\.91 is down/);
   });
 
   it('does not count sessions as down that the cluster does not report', async () => {
