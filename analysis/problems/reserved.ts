@@ -11,17 +11,19 @@ export const RESERVED_ADDRESS: Kind = {
   headline: (number) => count(number, 'reserved address', 'reserved addresses'),
 };
 
-export function reservedProblems({ assigner }: Snapshot): readonly Problem[] {
+export function reservedProblems({ assigner, isBgpOff }: Snapshot): readonly Problem[] {
+  const neighbors = isBgpOff ? new Set<string>() : assigner.neighbors.addresses();
   return [...assigner.egressIPs.values()].flatMap(({ name, assignments }) =>
     [...assignments.keys()].flatMap((address): Problem | [] => {
       const reservation = reservationOf(assigner, address);
-      if (reservation === undefined) return [];
+      if (reservation === undefined && !neighbors.has(address)) return [];
+      const fault = reservation ? describeTaken(reservation) : 'is the address of a BGP neighbor';
       return {
         kind: RESERVED_ADDRESS,
         object: `egressip/${name}`,
         egressIPs: [name],
         address,
-        cause: `${address} of ${name} ${describeTaken(reservation)}`,
+        cause: `${address} of ${name} ${fault}`,
         remedy: 'choose another address',
       };
     }),
