@@ -86,13 +86,13 @@ function statusProblems(
   object: string,
   status: ResourceStatus,
 ): readonly Problem[] {
-  const { phase, api, sinceMs } = status;
+  const { phase, sinceMs } = status;
   // `outgoing.ts` reports these nodes.
   const reported = ['AllNodesAdvertised', ...(phase === 'Ready' ? ['PodAddressesKept'] : [])];
   const conditions = status.conditions.filter(({ type }) => !reported.includes(type));
   const isConfig = object.startsWith(`${configTopic(status)}/`);
   const problemOf = (kind: Kind, state: string, condition: Condition | undefined): Problem => {
-    const advice = condition ? adviceOn(condition, snapshot.bgp, api) : '';
+    const advice = condition ? adviceOn(condition, snapshot.bgp, status) : '';
     const isExplained =
       rootReasons.includes(condition?.reason ?? '') ||
       (kind.severity === 'problem' && hasNoSession(status));

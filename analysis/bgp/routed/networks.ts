@@ -33,6 +33,12 @@ export function advertisedNetworks({ bgp: state }: Snapshot): readonly Network[]
   }));
 }
 
+/** Whether it is a user-defined network that takes the place of the default one. */
+export function isPrimary({ object, isLayer3 }: Network): boolean {
+  const spec = parseJson(object?.spec ?? '{}');
+  return property(spec, 'network', isLayer3 ? 'layer3' : 'layer2', 'role') === 'Primary';
+}
+
 /**
  * `attached` is the primary network in the annotation of a pod, which outlasts a change of labels.
  */
@@ -42,13 +48,13 @@ export function advertisedNetworkOf(
   attached: string = '',
 ): Network | undefined {
   const isDefault = attached === '' ? !(PRIMARY_UDN in namespaceLabels) : attached === 'default';
-  return advertisedNetworks(snapshot).find(({ object, isLayer3 }) => {
+  return advertisedNetworks(snapshot).find((network) => {
+    const { object } = network;
     if (object === undefined || isDefault) return object === undefined && isDefault;
-    const spec = parseJson(object.spec);
     return (
-      property(spec, 'network', isLayer3 ? 'layer3' : 'layer2', 'role') === 'Primary' &&
+      isPrimary(network) &&
       (attached === ''
-        ? selectorAt(spec, 'namespaceSelector').matches(namespaceLabels)
+        ? selectorAt(parseJson(object.spec), 'namespaceSelector').matches(namespaceLabels)
         : attached.endsWith(`/${object.name}`))
     );
   });
