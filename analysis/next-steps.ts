@@ -18,10 +18,21 @@ export interface Scope {
   /** The operand for `sluice reach`; undefined = no egress IP is involved. */
   readonly reach?: string | undefined;
   readonly isRouted?: boolean;
-  readonly pod?:
-    | { readonly namespace: string; readonly name: string; readonly labels: Labels }
-    | undefined;
+  /** Undefined = the pods may be in any of several namespaces. */
+  readonly namespace?: string | undefined;
+  readonly pod?: AskedPod | undefined;
 }
+
+interface AskedPod {
+  readonly namespace: string;
+  readonly name: string;
+  readonly labels: Labels;
+  readonly hasFurtherNetworks: boolean;
+}
+
+/** The question whose answer has the usual cause of a wrong source address: a label. */
+export const whyPodCommand = (namespace: string = 'NAMESPACE'): string =>
+  `sluice why pod/${namespace}/NAME`;
 
 type Check = readonly [subject: string, isDone: boolean];
 
@@ -59,7 +70,11 @@ export function nextStepsOf(snapshot: Snapshot, scope: Scope): NextSteps | undef
   if (reach === undefined && !isRouted) return undefined;
   const checks: Check[] = [];
   const steps: string[] = [];
+  if (pod?.hasFurtherNetworks)
+    steps.push('check that it does not leave by another network of the pod');
   if (reach !== undefined) {
+    // The pod of `reach` always has the right labels, so it cannot show the commonest mistake.
+    if (pod === undefined) steps.push(`run ${whyPodCommand(scope.namespace)}`);
     checks.push(...egressChecks(snapshot), ...ruleChecks(snapshot, scope), [REFUSED_PODS, false]);
     steps.push(`run sluice reach ${reach} --echo URL`);
     if (snapshot.northbound === undefined) steps.push('give --from a must-gather');

@@ -1,6 +1,6 @@
 /** Reads the networks and addresses of a Pod. What is invalid is left out. */
-import { parseAddress, parseCidr } from './address.ts';
-import { POD_NETWORKS } from './annotations.ts';
+import { type Address, parseAddress, parseCidr } from './address.ts';
+import { FURTHER_NETWORKS, POD_NETWORKS } from './annotations.ts';
 import { isObject, listOf, parseJson, property, textOf } from './json.ts';
 
 interface Network {
@@ -41,4 +41,41 @@ function networkOf([name, entry]: readonly [string, unknown]): Network {
     (text) => parseCidr(textOf(text))?.address.text ?? [],
   );
   return { name, role, addresses };
+}
+
+/** A default route of a pod that leads through a further network. */
+export interface Diversion {
+  readonly family: Address['family'];
+  readonly network: string;
+}
+
+export interface FurtherNetworks {
+  readonly hasAny: boolean;
+  /** At most one for each family. */
+  readonly diversions: readonly Diversion[];
+}
+
+const familiesIn = (addresses: unknown): readonly Address['family'][] =>
+  listOf(addresses).flatMap((text) => parseAddress(textOf(text))?.family ?? []);
+
+/**
+ * OVN-Kubernetes gives a pod no gateway of a family whose `default-route` another network asks for.
+ * If it gave one all the same, the request came too late or does not apply to the primary network.
+ */
+export function furtherNetworksOf(pod: unknown): FurtherNetworks {
+  const annotations = property(pod, 'metadata', 'annotations');
+  const text = textOf(property(annotations, FURTHER_NETWORKS));
+  const requests = listOf(parseJson(text));
+  const attached = parseJson(textOf(property(annotations, POD_NETWORKS)));
+  const primary = podNetworksOf(pod).primary?.name ?? 'default';
+  const served = familiesIn(property(attached, primary, 'gateway_ips'));
+  const diversions = ([4, 6] as const)
+    .filter((family) => !served.includes(family))
+    .flatMap((family) => {
+      const asking = requests.find((one) =>
+        familiesIn(property(one, 'default-route')).includes(family),
+      );
+      return asking === undefined ? [] : { family, network: textOf(property(asking, 'name')) };
+    });
+  return { hasAny: /\w/.test(text), diversions };
 }

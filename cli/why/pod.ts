@@ -7,7 +7,7 @@ import type { Labels } from '../../core/annotations.ts';
 import { property, textOf } from '../../core/json.ts';
 import { NAMESPACES } from '../../core/kinds.ts';
 import { textsOf } from '../../core/kube-object.ts';
-import { podNetworksOf } from '../../core/pod-networks.ts';
+import { type Diversion, furtherNetworksOf, podNetworksOf } from '../../core/pod-networks.ts';
 import { clusterOf } from '../shared/cluster.ts';
 import { readingCluster } from '../shared/connection.ts';
 import { namespaceAdvice } from '../shared/direct/advice.ts';
@@ -28,6 +28,8 @@ export interface Pod {
   readonly labels: Labels;
   readonly node: string;
   readonly network: Attachment;
+  readonly hasFurtherNetworks: boolean;
+  readonly diversions: readonly Diversion[];
   /** Why OVN-Kubernetes gives it no egress IP, whatever selects it; or ''. */
   readonly skipped:
     | ''
@@ -109,7 +111,10 @@ async function readPod(
 export function podIn(namespace: string, name: string, object: unknown): Pod {
   const labels = textsOf(property(object, 'metadata', 'labels'));
   const node = textOf(property(object, 'spec', 'nodeName'));
-  return { namespace, name, labels, node, network: networkOf(object), skipped: whySkipped(object) };
+  const network = networkOf(object);
+  const { hasAny: hasFurtherNetworks, diversions } = furtherNetworksOf(object);
+  const skipped = whySkipped(object);
+  return { namespace, name, labels, node, network, hasFurtherNetworks, diversions, skipped };
 }
 
 function networkOf(pod: unknown): Attachment {

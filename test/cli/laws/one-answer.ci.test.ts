@@ -70,6 +70,8 @@ const podIn = (namespace: string): Pod => ({
   name: 'web',
   labels: {},
   node: '',
+  hasFurtherNetworks: false,
+  diversions: [],
   network: { name: 'default', addresses: [], families: [4, 6], isUserDefined: false },
   skipped: '',
 });
