@@ -72,6 +72,12 @@ function startsOf(night: Night, { object, changes, fromMs, untilMs }: Trouble): 
   return [fromMs, ...ends, ...(night.stopOf('any', fromMs, untilMs) ? [untilMs] : [])];
 }
 
+/** The address came to the node during its drain, so its next move has a time of its own. */
+function hasFallenBack(night: Night, hit: Hit, { cause, fromMs }: Trouble, leftMs: number) {
+  const own = night.arrivals.filter((one) => one.egressIP === hit.egressIP && one.to === hit.from);
+  return cause === 'NodeDrained' && own.some(({ atMs }) => fromMs <= atMs && atMs <= leftMs);
+}
+
 function assertCauses(night: Night, hits: readonly Hit[]) {
   for (const hit of hits) {
     // What the watcher finds at its start may have any order.
@@ -89,7 +95,10 @@ function assertCauses(night: Night, hits: readonly Hit[]) {
     const isUnknown =
       hit.cause === 'Other' &&
       (suspects.length === 0 || suspects.some(({ fromMs }) => night.stopOf('any', fromMs, leftMs)));
-    assert.ok(isRight || isUnknown, `${JSON.stringify(hit)} after ${JSON.stringify(suspects)}`);
+    const isLater =
+      hit.cause === 'Other' && suspects.some((one) => hasFallenBack(night, hit, one, leftMs));
+    const story = `${JSON.stringify(hit)} after ${JSON.stringify(suspects)}`;
+    assert.ok(isRight || isUnknown || isLater, story);
   }
 }
 

@@ -81,6 +81,8 @@ export class Night {
   readonly troubles: Trouble[] = [];
   /** Each time that a status in the cluster took an address from a node. */
   readonly departures: { egressIP: string; from: string; atMs: number }[] = [];
+  /** Each time that a status gave an address a node. */
+  readonly arrivals: { egressIP: string; to: string; atMs: number }[] = [];
   readonly story: string[] = [];
   readonly #stops: (Span & { readonly component: Component })[] = [];
 
@@ -112,6 +114,7 @@ export class Night {
           const egressIP = object.metadata.name;
           const [from, to] = [nodes.get(egressIP), itemsIn(object)[0]?.node ?? ''];
           if (from && from !== to) this.departures.push({ egressIP, from, atMs: world.nowMs });
+          if (to && from !== to) this.arrivals.push({ egressIP, to, atMs: world.nowMs });
           nodes.set(egressIP, to);
         }
       }
