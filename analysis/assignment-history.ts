@@ -1,5 +1,6 @@
 /** Since when each address has been on its node, and by which decision. */
 import type { Event, StoredEvent } from '../core/events/event.ts';
+import { maxGapMs } from './incidents/harm.ts';
 
 export interface Assignment {
   /** '' = none. */
@@ -53,6 +54,25 @@ export class AssignmentHistory {
       if (found !== undefined) assignments.set(address, { ...found, sinceMs, previous: last });
     }
   }
+}
+
+/** A time without a node that was not a step of a move. */
+export interface Outage {
+  /** The node that the address had before. It may be the one that it has again. */
+  readonly from: string;
+  readonly lastedMs: number;
+}
+
+/** The outage that the assignment has ended. Undefined for a move, and for a first placement. */
+export function outageBefore(assignment: Assignment | undefined): Outage | undefined {
+  const { before, stored } = assignment ?? {};
+  if (assignment === undefined || stored?.event.kind !== 'EgressIPDecided') return undefined;
+  if (before?.node !== '' || before.previous === '') return undefined;
+  const { followed, cloud } = stored.event;
+  const lastedMs = assignment.sinceMs - before.sinceMs;
+  const isBrief = lastedMs <= maxGapMs(!followed && !cloud, cloud);
+  const isMove = isBrief && before.previous !== assignment.node;
+  return isMove ? undefined : { from: before.previous, lastedMs };
 }
 
 /** Whether the event alone shows since when each address is where it is. */

@@ -148,7 +148,7 @@ next attempt at 10:15:05.`,
     assert.equal(code, 1);
   });
 
-  it('names the last other node when an address came back to the one that it left', async () => {
+  it('names the outage when an address came back to the node that it left', async () => {
     const ready = (is: boolean): Fact => seen(node('worker-1', 1, production, { ready: is }));
     const back = new Scene()
       .see(synced(), ready(true), egressIP('web', [IP], where(production)))
@@ -157,7 +157,23 @@ next attempt at 10:15:05.`,
       .publish();
     assert.match(
       (await run(back, 'web')).text,
-      /^203\.0\.113\.100 of web is on worker-1 since [^,]*\.$/m,
+      /of web is on worker-1 since [^,]*, back after less than 1s without a node\./,
+    );
+  });
+
+  it('names the outage when an address gets another node after it', async () => {
+    const worker = (last: number, ready: boolean): Fact =>
+      seen(node(`worker-${last}`, last, production, { ready }));
+    const later = new Scene()
+      .see(synced(), worker(1, true), egressIP('web', [IP], where(production)))
+      .see(worker(1, false))
+      .wait(40_000)
+      .see(worker(2, true))
+      .publish();
+    const { text } = await run(later, 'web');
+    assert.match(
+      text,
+      /is on worker-2 since [^,]*, after 40s without a node, before on worker-1\./,
     );
   });
 

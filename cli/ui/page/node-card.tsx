@@ -132,17 +132,18 @@ interface AddressProps {
 
 /** During a plan, a real move is not marked, because it would look like a planned one. */
 function changeOf(placed: Placed, atMs: number, isPlan: boolean): string {
-  const { node, statusNode, previous, sinceMs, planned } = placed;
+  const { node, statusNode, previous, restored, sinceMs, planned } = placed;
   // In shadow mode this stays so, and is no trouble.
   const isUnwritten = node !== statusNode && atMs - sinceMs > WRITE_MS;
-  const isRecent = !isPlan && previous !== '' && atMs - sinceMs < RECENT_MS;
+  const isRecent = !isPlan && (previous !== '' || restored) && atMs - sinceMs < RECENT_MS;
   return planned ? 'planned' : isUnwritten ? 'late' : isRecent ? 'moved' : '';
 }
 
 function Address({ one, kind, selected, go }: AddressProps) {
-  const { egressIP, address, statusNode, previous } = one;
+  const { egressIP, address, statusNode, previous, restored, planned } = one;
   const short = useShortNames();
   const key = keyOf(egressIP, address);
+  const origin = restored && !planned ? '' : short(previous);
   const where = statusNode === '' ? 'not written yet' : `still on ${short(statusNode)}`;
   return (
     <li>
@@ -155,9 +156,7 @@ function Address({ one, kind, selected, go }: AddressProps) {
       >
         <span class="ip">{address}</span> <span class="who">{egressIP}</span>
         {kind !== '' && (
-          <span class="from">
-            {kind === 'late' ? `… ${where}` : `← ${short(previous) || 'no node'}`}
-          </span>
+          <span class="from">{kind === 'late' ? `… ${where}` : `← ${origin || 'no node'}`}</span>
         )}
       </button>
     </li>
