@@ -82,6 +82,10 @@ export function parseTime(given: string): number | undefined {
   return new Date(`${date}T00:00:00Z`).toISOString().startsWith(date) ? ms : undefined;
 }
 
+/** The same in the query of a URL, where the plus of `+02:00` arrives as a blank. */
+export const parseQueryTime = (text: string): number | undefined =>
+  parseTime(text.replace(/(?<=:\d\d(?:\.\d+)?) (?=\d\d:?\d\d$)/, '+'));
+
 /** The option `--since` or `--at`; undefined where it is not given. Throws Failure 64. */
 export function sinceOf(text: unknown, nowMs: number, option = '--since'): number | undefined {
   if (typeof text !== 'string') return undefined;

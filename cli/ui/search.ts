@@ -2,11 +2,13 @@
 import { Snapshot } from '../../analysis/snapshot.ts';
 import { compareNames } from '../../analysis/status.ts';
 import { hasNamespaces, namespacesIn } from '../../analysis/why.ts';
-import { parseAddress } from '../../core/address.ts';
+import { canonicalAddress, parseAddress } from '../../core/address.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
+import type { Node } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
+import { primaryIfaddr } from '../../core/node-annotations.ts';
 import { exit, Failure } from '../shared/failure.ts';
-import { addressIn, explainedKinds, kindOf } from '../shared/object-name.ts';
+import { addressIn, explainedKinds, kindOf, parseObjectName } from '../shared/object-name.ts';
 import { type Readable, readLatest } from '../shared/read.ts';
 import type { Found, SearchAnswer } from './wire.ts';
 
@@ -39,43 +41,100 @@ export async function search(
   typed: string,
   signal: AbortSignal,
 ): Promise<SearchAnswer> {
-  const { kind, text, isAddress } = questionOf(typed);
+  const question = questionOf(typed);
+  const { kind, text, isAddress, owner } = question;
   const facts = await readLatest(log, ['watcher'], signal);
-  const ofKind = facts
-    .flatMap(entriesOf)
-    .filter(({ on }) => kind === '' || on.startsWith(`${kind}/`));
-  const found = ofKind.filter(
-    ({ title, on }) => title.includes(text) || on.split('/')[1]?.includes(text),
-  );
+  const objects = facts.flatMap(entriesOf);
+  const matching = [
+    ...objects.filter(({ title, on }) => title.includes(text) || on.split('/')[1]?.includes(text)),
+    ...hostEntries(facts).filter(({ title }) => title.includes(text)),
+  ];
+  // A routed namespace has two facts.
+  const unique = new Map(matching.map((one) => [`${one.on} ${one.title}`, one]));
+  const found = [...unique.values()]
+    .filter(({ on }) => kind === '' || on.startsWith(`${kind}/`))
+    .filter(({ title }) => !question.isPod || title === text);
   // `sluice why` also explains an address of pods, and one that a range holds.
-  if (isAddress && !found.some(({ title }) => title === text))
+  if (isAddress && !objects.some(({ title }) => title === text))
     found.push({ on: `address/${text}`, title: text, detail: 'no EgressIP lists it' });
-  // A name without a kind is that of an EgressIP, as in the commands.
-  const rank = ({ title, on }: Found): number =>
-    2 * rankOf(title, text) + (on === `egressip/${text}` ? 0 : 1);
+  const isNamed = ({ title, on }: Found): boolean => {
+    if (owner !== '') return on === `egressip/${owner}/${text}`;
+    // A name without a kind is that of an EgressIP, as in the commands.
+    if (kind === '' && !isAddress) return on === `egressip/${text}`;
+    const isHost = isAddress && !/^(egressip|address)\//.test(on);
+    return title === text && !(isHost && question.isWhole);
+  };
+  const rank = (one: Found): number => 2 * rankOf(one.title, text) + (isNamed(one) ? 0 : 1);
   found.sort((a, b) => rank(a) - rank(b) || compareNames(a.title, b.title));
+  const [first] = found;
+  const isGuess = question.isWhole && first !== undefined && !isNamed(first);
   const lists = facts.filter(({ event }) => topicOf(event).kind === 'namespacelist');
   return {
     found: found.slice(0, MAX_FOUND),
     more: Math.max(0, found.length - MAX_FOUND),
+    ...(isGuess && { isGuess }),
     ...(!knowsNamespaces(lists) && { note: `Namespaces are not searched: ${NO_NAMESPACES}` }),
   };
 }
 
-/** `kind` is '' for any kind. Throws Failure 64 for a network. */
-function questionOf(typed: string): { kind: string; text: string; isAddress: boolean } {
-  const words = typed
-    .trim()
-    .toLowerCase()
-    .replace(/^sluice why /, '')
-    .split(/ +/);
+interface Question {
+  /** '' = any kind. */
+  readonly kind: string;
+  readonly text: string;
+  readonly isAddress: boolean;
+  /** The EgressIP that is named before the address, or ''. */
+  readonly owner: string;
+  /** It names one object as a command does, and is not only a part of a name. */
+  readonly isWhole: boolean;
+  /** The map reads no pods, so it explains their namespace, which is the `text`. */
+  readonly isPod?: boolean;
+}
+
+/** Throws Failure 64 for a network. */
+function questionOf(typed: string): Question {
+  const line = typed.trim().toLowerCase();
+  const operands = line.replace(/^sluice why /, '');
+  const words = operands.split(/ +/);
+  const isCommand = operands !== line;
   const address = addressIn(words.at(-1) ?? '');
-  if (address !== undefined) return { kind: '', text: address, isAddress: true };
+  if (address !== undefined) {
+    const { name: owner } = parseObjectName(words.at(-2) ?? '');
+    return { kind: '', text: address, isAddress: true, owner, isWhole: isCommand || owner !== '' };
+  }
   const [first = '', ...rest] = words.join('/').split('/');
   const kind = rest.length > 0 && explainedKinds.includes(kindOf(first)) ? kindOf(first) : '';
-  // The map reads no pods, so it explains their namespace.
-  if (kind === 'pod') return { kind: 'namespace', text: rest[0] ?? '', isAddress: false };
-  return { kind, text: (kind === '' ? [first, ...rest] : rest).join('/'), isAddress: false };
+  const name = { isAddress: false, owner: '', isWhole: isCommand || kind !== '' };
+  if (kind === 'pod') return { ...name, kind: 'namespace', text: rest[0] ?? '', isPod: true };
+  return { ...name, kind, text: (kind === '' ? [first, ...rest] : rest).join('/') };
+}
+
+/** The addresses of nodes and of BGP neighbors. */
+function hostEntries(facts: readonly StoredEvent[]): readonly Found[] {
+  const entry = (address: string, on: string, detail: string): Found => ({
+    on,
+    title: canonicalAddress(address),
+    detail,
+  });
+  return facts.flatMap(({ event }) => {
+    if (event.kind === 'NodeObserved') {
+      const { name } = event.node;
+      return addressesOf(event.node).map((own) => entry(own, `node/${name}`, `node ${name}`));
+    }
+    if (event.kind === 'SessionObserved') {
+      const { peer, node } = event.session;
+      return entry(peer, `node/${node}`, `BGP neighbor of ${node}`);
+    }
+    if (event.kind !== 'BgpConfigObserved') return [];
+    const { kind, name } = topicOf(event);
+    const neighbors = event.config.zones.flatMap((zone) => zone.neighbors);
+    return neighbors.map(({ address }) => entry(address, `${kind}/${name}`, 'BGP neighbor'));
+  });
+}
+
+/** Not its host CIDRs, because they may have an egress IP for a while. */
+function addressesOf({ internalIPs, externalIPs = [], annotations }: Node): readonly string[] {
+  const primary = primaryIfaddr(annotations).value?.cidrs ?? [];
+  return [...internalIPs, ...externalIPs, ...primary.map(({ address }) => address.text)];
 }
 
 function entriesOf({ event }: StoredEvent): readonly Found[] {

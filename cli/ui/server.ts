@@ -37,8 +37,10 @@ export function serverOf(live: Live, page: Page, access: Access, signal: AbortSi
     if (url === null) return refuse(response, 400, 'invalid request');
     const refusal = refusalOf(request, url, access);
     // A person reads the refusal of the page itself.
-    if (refusal !== undefined && url.pathname === '/')
-      return send(response, refusal.status, 'text/plain', refusal.why);
+    if (refusal !== undefined && url.pathname === '/') {
+      const next = refusal.status === 401 ? ', and then open this link again' : '';
+      return send(response, refusal.status, 'text/plain', refusal.why + next);
+    }
     if (refusal !== undefined) return refuse(response, refusal.status, refusal.why);
     const cookie = cookieFor(url, access);
     if (cookie !== undefined) {

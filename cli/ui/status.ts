@@ -8,7 +8,7 @@ import { UNASKED } from './doubts.ts';
 import type { Live } from './live.ts';
 import type { Block, StatusLine } from './wire.ts';
 
-/** Each address takes a while. The page shows as many cards at first. */
+/** Each address takes a while. The page asks for as many cards at a time. */
 const MAX_ADVISED: number = 12;
 
 const snapshotAt = ({ copy, settings }: Live, atMs: number | undefined): Snapshot =>

@@ -1,4 +1,5 @@
 /** The timeline: how much was wrong at each time, and what happened. */
+import { unwatchedIn } from '../../analysis/incidents.ts';
 import type { Moment } from '../../analysis/timeline.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import { incidentsUntil } from './incidents.ts';
@@ -8,6 +9,7 @@ import type { BandAnswer, Span, TimelineAnswer } from './wire.ts';
 
 const MOST_SPANS = 600;
 export const MOST_EVENTS = 200;
+const MAX_OUTAGES = 20;
 const HOUR_MS = 3_600_000;
 
 export function timelineOf(live: Live, query: URLSearchParams): TimelineAnswer {
@@ -21,7 +23,9 @@ export function timelineOf(live: Live, query: URLSearchParams): TimelineAnswer {
     query.get('incidents') === 'false'
       ? { incidents: [], moreIncidents: 0 }
       : incidentsUntil(live, toMs, query.get('node') || undefined);
-  return { ...bandBetween(live, fromMs, toMs), events, ...incidents };
+  const outages = live.outagesUntil(toMs).slice(-MAX_OUTAGES).toReversed();
+  const band = bandBetween(live, fromMs, toMs);
+  return { ...band, events, ...incidents, ...(outages.length > 0 && { outages }) };
 }
 
 /** The band ends at `to`. By default it ends now, or has an earlier `at` in its middle. */
@@ -39,6 +43,7 @@ function bandBetween(live: Live, fromMs: number, toMs: number): BandAnswer {
   const until = moments.filter(({ stored }) => stored.atMs <= toMs);
   const inside = until.filter(({ stored }) => stored.atMs >= fromMs);
   const before = until[until.length - inside.length - 1];
+  const isDown = downJudge(live, fromMs, toMs);
   const spans: Span[] = [];
   let next = 0;
   let last: Omit<Moment, 'stored' | 'effect'> | undefined = before;
@@ -55,9 +60,28 @@ function bandBetween(live: Live, fromMs: number, toMs: number): BandAnswer {
       nodesDown: own.reduce((most, { nodesDown }) => Math.max(most, nodesDown), 0),
       sessionsDown: own.reduce((most, { sessionsDown }) => Math.max(most, sessionsDown), 0),
       moves: own.reduce((sum, { moves }) => sum + moves, 0),
+      ...(isDown(endMs - lengthMs, endMs) && { sluiceDown: true }),
     });
   }
-  return { firstMs: live.copy.events[0]?.atMs ?? toMs, fromMs, toMs, spans };
+  const { unassigned = 0, nodesDown = 0, sessionsDown = 0 } = last ?? {};
+  const trouble = { fromMs: toMs, unassigned, nodesDown, sessionsDown, moves: 0 };
+  const end: Span = { ...trouble, ...(isDown(toMs, Infinity) && { sluiceDown: true }) };
+  return { firstMs: live.copy.events[0]?.atMs ?? toMs, fromMs, toMs, spans, last: end };
+}
+
+/** Tells whether Sluice was down at some time of a span. It takes the spans in order. */
+function downJudge(live: Live, fromMs: number, toMs: number) {
+  const { nowMs } = live;
+  // The log knows of a missing watcher also for the times at which this program did not run.
+  const unwatched = unwatchedIn(live.copy.events, fromMs).filter((one) => one.fromMs <= toMs);
+  const all = [...live.outagesUntil(toMs), ...unwatched].sort((a, b) => a.fromMs - b.fromMs);
+  let next = 0;
+  let downUntilMs = -Infinity;
+  return (startMs: number, endMs: number): boolean => {
+    for (let one = all[next]; one !== undefined && one.fromMs <= endMs; one = all[++next])
+      downUntilMs = Math.max(downUntilMs, one.untilMs ?? Infinity);
+    return startMs < downUntilMs && startMs <= nowMs;
+  };
 }
 
 function eventOf({ stored, effect }: Moment): TimelineAnswer['events'][number] {

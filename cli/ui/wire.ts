@@ -64,6 +64,8 @@ export interface SearchAnswer {
   readonly found: readonly Found[];
   /** How many the limit has left out. */
   readonly more: number;
+  /** The text names one object, and the first of `found` is another one. */
+  readonly isGuess?: true;
   /** What could not be searched. */
   readonly note?: string;
 }
@@ -121,6 +123,17 @@ export interface Span {
   readonly nodesDown: number;
   readonly sessionsDown: number;
   readonly moves: number;
+  /** A part of Sluice did not work or did not answer, or no watcher was recording. */
+  readonly sluiceDown?: true;
+}
+
+/** A time in which `sluice ui` has found a part of Sluice down. */
+export interface SluiceOutage {
+  readonly fromMs: number;
+  /** Absent = it goes on. */
+  readonly untilMs?: number;
+  /** The names of components, or `NATS`. */
+  readonly down: readonly string[];
 }
 
 export interface TimelineEvent {
@@ -161,9 +174,13 @@ export interface BandAnswer {
   readonly toMs: number;
   /** Of equal length, the first one from `fromMs`. */
   readonly spans: readonly Span[];
+  /** How it is at `toMs`. The last span also has the trouble that has ended in it. */
+  readonly last: Span;
 }
 
 export interface TimelineAnswer extends BandAnswer, TimelineIncidents {
   /** The last ones until `toMs`, the newest first. */
   readonly events: readonly TimelineEvent[];
+  /** The last ones until `toMs`, the newest first. Absent = there are none. */
+  readonly outages?: readonly SluiceOutage[];
 }

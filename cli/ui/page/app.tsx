@@ -1,6 +1,6 @@
 /** The whole page: headline, trouble, map, details and timeline. */
 import { Here } from './blocks.tsx';
-import { ShownMoment, useAnswer } from './data/answers.ts';
+import { ShownMoment, useAnswer, useLasting } from './data/answers.ts';
 import { useCluster } from './data/cluster.ts';
 import { isBeforeLog, isSnapshot, type Model } from './data/model.ts';
 import { Details } from './details.tsx';
@@ -12,13 +12,19 @@ import { ClusterMap } from './map.tsx';
 import { changesOf, hashOf, isPlan, type Go, type Place, placeOf } from './data/place.ts';
 import { type PlanAnswer, withPlan } from './data/plan.ts';
 import { PlanBanner, PlanTable } from './plan.tsx';
-import { useEffect, useMemo, useState } from './preact.ts';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from './preact.ts';
 import { Routing, RoutingSummary } from './routing.tsx';
 import { commonDomain, NodeDomain } from './short-names.ts';
 import { Timeline } from './timeline.tsx';
 import { PlannedTroubles, Troubles } from './troubles.tsx';
 import { useNow } from './now.ts';
 import { momentOf } from './words.ts';
+
+/** Dragging or playing the time would fill the history of the browser, so it does not count. */
+function isOtherView(before: Place, after: Place): boolean {
+  const leavesPast = before.atMs !== undefined && before.speed === 0 && after.atMs === undefined;
+  return leavesPast || after.on !== before.on || isPlan(after) !== isPlan(before);
+}
 
 function usePlace(): readonly [Place, Go] {
   const [place, setPlace] = useState(() => placeOf(location.hash));
@@ -31,9 +37,10 @@ function usePlace(): readonly [Place, Go] {
     setPlace((before) => {
       const after = { ...before, ...('on' in to && { all: false }), unreadable: '', ...to };
       const hash = hashOf(after);
-      // Dragging the time would fill the history of the browser.
-      const isNew = after.on !== before.on || isPlan(after) !== isPlan(before);
-      if (hash !== location.hash)
+      // Back returns to where a playback began.
+      const startsPlaying = before.speed === 0 && after.speed > 0;
+      const isNew = startsPlaying || isOtherView(before, after);
+      if (hash !== location.hash || startsPlaying)
         history[isNew ? 'pushState' : 'replaceState'](null, '', hash || location.pathname);
       return after;
     });
@@ -49,20 +56,40 @@ function useCurrent(model: Model): Model {
 
 /** During playback the address bar follows the clock. Browsers limit how often it may change. */
 function usePlayedAddress(place: Place, { atMs, live }: Model): void {
-  const tickMs = useNow(place.speed > 0 ? 1_000 : 3_600_000);
-  useEffect(() => {
-    if (place.speed > 0 && !live) history.replaceState(null, '', hashOf({ ...place, atMs }));
-  }, [tickMs]);
+  const playedMs = useRef<number | undefined>(undefined);
+  playedMs.current = live ? undefined : atMs;
+  useLayoutEffect(() => {
+    if (place.speed === 0) return undefined;
+    const timer = setInterval(() => {
+      const played = { ...place, atMs: playedMs.current ?? place.atMs };
+      history.replaceState(null, '', hashOf(played));
+    }, 1_000);
+    const stop = (): void => {
+      clearInterval(timer);
+      removeEventListener('popstate', stop);
+    };
+    // After Back, the address belongs to another view, even before that is drawn.
+    addEventListener('popstate', stop);
+    return stop;
+  }, [place]);
 }
 
 export function App() {
   const [place, go] = usePlace();
   const [futureMs, setFuture] = useState<number | undefined>(undefined);
-  const { model: last, outage } = useCluster(place, (askedMs) => {
+  const {
+    model: last,
+    outage,
+    isBehind,
+  } = useCluster(place, (askedMs) => {
+    // Back must not return to a time that leads here again.
+    const present = hashOf({ ...place, atMs: undefined }) || location.pathname;
+    if (askedMs !== undefined) history.replaceState(null, '', present);
     setFuture(askedMs);
     go({ atMs: undefined, speed: 0 });
   });
   const model = useCurrent(last);
+  const isLongBehind = useLasting(isBehind);
   usePlayedAddress(place, model);
   useEffect(() => {
     const close = ({ key }: KeyboardEvent): void => {
@@ -78,8 +105,8 @@ export function App() {
     <NodeDomain.Provider value={domain}>
       <ShownMoment.Provider value={model.moment}>
         <Here.Provider value={{ atMs: model.atMs, on: place.on, go }}>
-          <div class="page">
-            <Headline {...parts} outage={outage} futureMs={futureMs} />
+          <div class={isLongBehind ? 'page behind' : 'page'}>
+            <Headline {...parts} outage={outage} futureMs={futureMs} isBehind={isLongBehind} />
             <Cluster {...parts} />
           </div>
         </Here.Provider>

@@ -14,20 +14,22 @@ const PAGE: number = 500;
 /** The time on the clock, what is selected, and the way to another place. */
 export const Here = createContext({ atMs: 0, on: '', go: (() => {}) as Go });
 
-/** A browser would break a line after the dashes of a flag. */
-const withWholeFlags = (text: string) =>
-  text
-    .split(/(--[a-z-]+)/)
-    .map((own, index) => (index % 2 ? <span class="flag">{own}</span> : own));
+/** A browser would break a line after a dash in a flag or a name. */
+export function Text({ text }: { readonly text: string }) {
+  const short = useShortNames();
+  return short(text)
+    .split(/(--[a-z-]+|(?<!\S)[^\s-]+-\w\S*)/)
+    .map((own, index) => (index % 2 ? <span class="whole">{own}</span> : own));
+}
 
 function Piece({ part }: { readonly part: Part }) {
   const short = useShortNames();
   const here = useContext(Here);
-  if (typeof part === 'string') return withWholeFlags(short(part));
+  if (typeof part === 'string') return <Text text={part} />;
   if (part.kind === 'age') return age(here.atMs - part.sinceMs);
   if (part.kind === 'command') return <Command command={part.text} choices={part.choices} />;
   if (part.kind === 'name' && part.atMs === undefined && part.on === here.on)
-    return short(part.text);
+    return <Text text={part.text} />;
   const open = (): void => {
     if (part.kind === 'all') return here.go({ all: true });
     const time = part.atMs !== undefined && { atMs: part.atMs, speed: 0 };

@@ -1,6 +1,7 @@
 /** What happened until the time that is shown: the incidents, then the single events. */
 import { objectOfTopic } from '../../../core/events/explained.ts';
-import type { TimelineAnswer, TimelineEvent } from '../wire.ts';
+import type { SluiceOutage, TimelineAnswer, TimelineEvent } from '../wire.ts';
+import { Text } from './blocks.tsx';
 import { useAnswer, useLast } from './data/answers.ts';
 import { serverNowMs } from './data/clock.ts';
 import type { Model } from './data/model.ts';
@@ -34,9 +35,10 @@ export function Events({ model, place, go }: Props) {
       </h2>
       <Renewing isStale={isStale} />
       {error !== undefined && <p class="bad">This list is not up to date: {error}</p>}
-      {shown !== undefined && (
+      {shown !== undefined && model.moment !== undefined && (
         <>
           <Incidents incidents={shown.incidents} go={go} />
+          {shown.outages && <Outages outages={shown.outages} go={go} />}
           <p class="note">{coverageOf(shown)}</p>
           <button
             type="button"
@@ -50,6 +52,26 @@ export function Events({ model, place, go }: Props) {
         </>
       )}
     </aside>
+  );
+}
+
+/** A short outage is too narrow on the band to hit it with the handle. */
+function Outages({ outages, go }: { readonly outages: readonly SluiceOutage[]; readonly go: Go }) {
+  return (
+    <ul class="outages" aria-label="Outages of Sluice">
+      {outages.map(({ fromMs, untilMs, down }) => (
+        <li key={fromMs}>
+          <button type="button" onClick={() => go({ atMs: fromMs, speed: 0 })}>
+            <time dateTime={new Date(fromMs).toISOString()}>
+              {untilMs === undefined
+                ? `since ${momentOf(fromMs)}`
+                : `${momentOf(fromMs)} to ${momentOf(untilMs)}`}
+            </time>{' '}
+            Sluice {untilMs === undefined ? 'is' : 'was'} down: {down.join(', ')}
+          </button>
+        </li>
+      ))}
+    </ul>
   );
 }
 
@@ -93,7 +115,10 @@ function EventList({ events, go }: { readonly events: readonly TimelineEvent[]; 
               <span class="sign" role="img" aria-label={names[effect]}>
                 {signs[effect]}
               </span>
-              <b>{short(titleOf(kind, name))}</b> <span>{short(summary)}</span>
+              <b>{short(titleOf(kind, name))}</b>{' '}
+              <span>
+                <Text text={summary} />
+              </span>
             </button>
           </li>
         );

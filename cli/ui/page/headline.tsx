@@ -16,6 +16,8 @@ interface Props {
   readonly outage: Outage | undefined;
   /** The time of a link that has not come yet. */
   readonly futureMs?: number | undefined;
+  /** For a while, the map has not followed to the time that was chosen. */
+  readonly isBehind?: boolean;
   readonly place: Place;
   readonly go: Go;
 }
@@ -23,9 +25,10 @@ interface Props {
 const REFUSED: string =
   'sluice ui was started again, and has a new token. Open the address that it has printed; ' +
   'this page then continues too.';
-const SILENT: string = 'The server does not answer. The page shows what was known before.';
+const SILENT: string = 'The server does not answer.';
+const OLD: string = ' The page shows what was known before.';
 
-export function Headline({ model, outage, futureMs, place, go }: Props) {
+export function Headline({ model, outage, futureMs, isBehind, place, go }: Props) {
   const { warnings, note, noteParts } = model.components;
   const isPast = place.atMs !== undefined;
   const silentMs = isPast && model.moment !== undefined ? undefined : outage?.sinceMs;
@@ -34,6 +37,7 @@ export function Headline({ model, outage, futureMs, place, go }: Props) {
   const isUnjudged = unprobed || unasked || isBeforeLog(model);
   const isCalm = isWell || (isUnjudged && silentMs === undefined);
   const isStale = useLasting(model.verdict.stale === true);
+  const silent = model.moment === undefined ? SILENT : SILENT + OLD;
   useLayoutEffect(() => {
     document.title = `${isCalm ? '' : '▲ '}${sentence} · Sluice`;
   }, [sentence]);
@@ -49,11 +53,11 @@ export function Headline({ model, outage, futureMs, place, go }: Props) {
         <h1 aria-live="polite">
           <span aria-hidden="true">{isWell ? '●' : isCalm ? '○' : '▲'}</span> {sentence}
         </h1>
-        <Renewing isStale={isStale} />
+        <Renewing isStale={isStale || isBehind} />
       </div>
       <Search go={go} />
       {!isSnapshot(model) && <Clock model={model} outage={outage} place={place} go={go} />}
-      {outage !== undefined && <p class="warning outage">{outage.isRefused ? REFUSED : SILENT}</p>}
+      {outage !== undefined && <p class="warning outage">{outage.isRefused ? REFUSED : silent}</p>}
       {futureMs !== undefined && !isPast && (
         <p class="note">{momentOf(futureMs)} UTC has not come yet, so this is the present.</p>
       )}

@@ -1,5 +1,6 @@
 /** One entry for each incident, which opens to the addresses and sessions that it has hit. */
 import type { MapIncident } from '../wire.ts';
+import { Text } from './blocks.tsx';
 import { keyOf } from './data/model.ts';
 import type { Go, Place } from './data/place.ts';
 import { useState } from './preact.ts';
@@ -36,7 +37,6 @@ interface EntryProps {
 }
 
 function Entry({ incident, go }: EntryProps) {
-  const short = useShortNames();
   const [isOpen, setOpen] = useState(false);
   const { start, lastStart, end, summary, lastSummary } = incident;
   return (
@@ -46,10 +46,12 @@ function Entry({ incident, go }: EntryProps) {
         <span class="outcome">
           {end === undefined ? '▲ ongoing' : `ended ${momentOf(Date.parse(end))}`}
         </span>{' '}
-        <span class="summary">{short(lastSummary ?? summary)}</span>{' '}
+        <span class="summary">
+          <Text text={lastSummary ?? summary} />
+        </span>{' '}
         {lastSummary !== undefined && (
           <span class="summary note">
-            In all, first at {momentOf(Date.parse(start))}: {short(summary)}
+            In all, first at {momentOf(Date.parse(start))}: <Text text={summary} />
           </span>
         )}
       </button>

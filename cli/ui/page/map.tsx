@@ -35,6 +35,7 @@ export function ClusterMap({ model, planned, place, go }: Props) {
   const isLarge = nodes.size > MOST_CARDS * 2;
   const isCompact =
     [...addresses.values()].reduce((sum, { length }) => sum + length, 0) > MAX_LISTED;
+  if (model.moment === undefined) return null;
   if (nodes.size === 0) return <p class="empty">There are no nodes on the event log yet.</p>;
   return (
     <section class="map" aria-labelledby="nodes">
@@ -97,7 +98,7 @@ function Legend({ isLarge, isPlan }: { readonly isLarge: boolean; readonly isPla
         </li>
       )}
       <li>
-        <i class="mark moved">←</i> {isPlan ? 'would move here' : 'moved in the last minute'}
+        <i class="mark moved">←</i> {isPlan ? 'would move here' : 'came here in the last minute'}
       </li>
       <li>
         <i class="mark late">…</i> not written to the cluster yet

@@ -4,7 +4,7 @@ import { PlainTable, Sentences } from './blocks.tsx';
 import type { Answered } from './data/answers.ts';
 import { changesOf, type Place, type Go } from './data/place.ts';
 import type { PlanAnswer } from './data/plan.ts';
-import { useState } from './preact.ts';
+import { useLayoutEffect, useRef, useState } from './preact.ts';
 import { Renewing } from './renewing.tsx';
 
 /** A longer list is closed at first, so that the map stays in sight. */
@@ -24,8 +24,14 @@ export function PlanBanner({ plan: { answer, error, isStale }, place, go }: Prop
     const [object = '', ...label] = value.split(' ');
     return `${object.replace('/', ' ')} ${words[what as keyof typeof words]} ${label.join(' ')}`;
   });
+  const banner = useRef<HTMLElement>(null);
+  // The answer is above the map, which may have been scrolled to a node far below.
+  useLayoutEffect(() => {
+    document.getElementById('map')?.scrollTo(0, 0);
+    banner.current?.scrollIntoView();
+  }, [texts.join(), answer === undefined]);
   return (
-    <section class="plan" aria-label="What if">
+    <section ref={banner} class="plan" aria-label="What if">
       <p>
         <b>What if {texts.join(' and ').trim()}?</b>{' '}
         <span role="status">{error ?? (answer ? <Verdict plan={answer} /> : 'Computing …')}</span>

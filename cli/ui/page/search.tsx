@@ -16,7 +16,7 @@ export function Search({ go }: { readonly go: Go }) {
   const path = wanted === '' ? '' : 'search';
   const { answer, error } = useAnswer<SearchAnswer>(path, [['text', wanted]]);
   const isWaiting = answer === undefined && error === undefined;
-  const { found = [], more = 0, note = error } = answer ?? {};
+  const { found = [], more = 0, isGuess, note = error } = answer ?? {};
   const choose = (on: string): void => {
     setText('');
     go({ on });
@@ -25,7 +25,7 @@ export function Search({ go }: { readonly go: Go }) {
   useEffect(() => {
     if (!isSubmitted || isWaiting) return;
     setSubmitted(false);
-    if (found[0] !== undefined) choose(found[0].on);
+    if (found[0] !== undefined && !isGuess) choose(found[0].on);
   }, [isSubmitted, isWaiting]);
   useEffect(() => {
     const follow = ({ target }: Event): void =>
@@ -66,8 +66,9 @@ export function Search({ go }: { readonly go: Go }) {
       />
       {isOpen && wanted !== '' && (
         <ul>
+          {isGuess && <li class="none">Nothing has exactly this name. These are similar:</li>}
           {found.map(({ on, title, detail }) => (
-            <li key={on}>
+            <li key={`${on} ${title}`}>
               <button type="button" onClick={() => choose(on)}>
                 <b>{title}</b> {detail}
               </button>

@@ -7,7 +7,7 @@ import type { Model } from './data/model.ts';
 import { type Go, hashOf, type Place } from './data/place.ts';
 import { pure, useEffect, useMemo, useRef, useState } from './preact.ts';
 import { useNow } from './now.ts';
-import { clockOf, dayOf } from './words.ts';
+import { clockOf, dayOf, momentOf } from './words.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -74,6 +74,7 @@ export function Timeline({ model, place, go }: Props) {
         shownMs={atMs === undefined ? fromMs : shownMs}
         linkOf={() => linkTo({ ...place, atMs: model.live ? serverNowMs() : model.atMs })}
       />
+      {!model.live && <p class="shown live past">Past: {momentOf(model.atMs)} UTC</p>}
       <div class="band">
         <Band spans={spans} />
         <input
@@ -91,7 +92,7 @@ export function Timeline({ model, place, go }: Props) {
           onInput={({ currentTarget }) => choose(Number(currentTarget.value))}
         />
         <p class="key">
-          <i /> needs attention <i /> addresses move
+          <i /> needs attention <i /> addresses move <i /> Sluice down
         </p>
         <div class="times" aria-hidden="true">
           {[0, 0.25, 0.5, 0.75, 1].map((part) => (
@@ -179,7 +180,7 @@ const EMPTY: Span = { fromMs: 0, unassigned: 0, nodesDown: 0, sessionsDown: 0, m
 /** Moves the band on without a question: while the page is live, no news means no change. */
 function spansFrom(band: BandAnswer, fromMs: number, stepMs: number, isLive: boolean): Span[] {
   const spanMs = (band.toMs - band.fromMs) / band.spans.length;
-  const later = isLive ? { ...EMPTY, ...band.spans.at(-1), moves: 0 } : EMPTY;
+  const later = isLive ? band.last : EMPTY;
   return Array.from({ length: STEPS }, (_, step) => {
     const index = Math.round((fromMs + step * stepMs - band.fromMs) / spanMs);
     return band.spans[index] ?? (index < 0 ? EMPTY : later);
@@ -188,7 +189,7 @@ function spansFrom(band: BandAnswer, fromMs: number, stepMs: number, isLive: boo
 
 const HEIGHT = 40;
 
-/** Trouble as an area, moves as ticks below it. */
+/** Trouble as an area, moves as ticks below it, and outages of Sluice as columns behind it. */
 const Band = pure(({ spans = [] }: { readonly spans?: readonly Span[] | undefined }) => {
   const troubleOf = ({ unassigned, nodesDown, sessionsDown }: Span): number =>
     unassigned + nodesDown + sessionsDown;
@@ -200,12 +201,16 @@ const Band = pure(({ spans = [] }: { readonly spans?: readonly Span[] | undefine
   const moves = spans.flatMap((span, index) =>
     span.moves > 0 ? [`M${index + 0.5} ${HEIGHT + 3}v7`] : [],
   );
+  const downs = spans.flatMap((span, index) =>
+    span.sluiceDown ? [`M${index} 0h1v${HEIGHT + 12}h-1Z`] : [],
+  );
   return (
     <svg
       viewBox={`0 0 ${spans.length || 1} ${HEIGHT + 12}`}
       preserveAspectRatio="none"
       aria-hidden="true"
     >
+      {downs.length > 0 && <path class="down" d={downs.join('')} />}
       <path class="area" d={`M0 ${HEIGHT}${steps.join('')}L${spans.length} ${HEIGHT}Z`} />
       <path class="moves" d={moves.join('')} />
     </svg>

@@ -4,7 +4,8 @@ import { answers } from '../../../cli/ui/answers.ts';
 import { Doubts, UNASKED } from '../../../cli/ui/doubts.ts';
 import { Live } from '../../../cli/ui/live.ts';
 import { replay } from '../../../cli/ui/replay.ts';
-import type { SearchAnswer } from '../../../cli/ui/wire.ts';
+import type { BandAnswer, SearchAnswer } from '../../../cli/ui/wire.ts';
+import type { Fact } from '../../../core/events/fact.ts';
 import { egressIP, node, Scene, seen, START_MS, synced, where } from '../scene.ts';
 import { logOf, screenAt } from '../stage.ts';
 
@@ -52,6 +53,30 @@ describe('the past of the map', () => {
     );
   });
 
+  it('joins the answers of one outage of Sluice, which has no end while it lasts', () => {
+    const doubts = new Doubts();
+    doubts.add(1_000, { ...UNASKED, warnings: [] });
+    doubts.add(3_000, { ...UNASKED, warnings: ['one'] }, ['assigner']);
+    doubts.add(5_000, { ...UNASKED, warnings: ['two'] }, ['assigner', 'publisher']);
+    const outage = { fromMs: 1_001, down: ['assigner', 'publisher'] };
+    assert.deepEqual(doubts.outages(6_000), [outage]);
+    doubts.add(7_000, { ...UNASKED, warnings: [] });
+    assert.deepEqual(doubts.outages(8_000), [{ ...outage, untilMs: 7_000 }]);
+  });
+
+  it('marks on the band a time in which no watcher was recording', async () => {
+    const scene = twoNodes();
+    scene.see({ ...synced(), unwatchedSinceMs: scene.nowMs - 40_000 } as Fact).wait(500);
+    const band: BandAnswer = await (await serve(scene)).get('/api/band', { length: '600000' });
+    const marked = band.spans.filter(({ sluiceDown }) => sluiceDown);
+    assert.deepEqual([marked.length, band.last.sluiceDown], [41, undefined]);
+  });
+
+  it('refuses a day that does not exist', async () => {
+    const { get } = await serve(twoNodes());
+    await assert.rejects(get('/api/map', { at: '2026-02-30T10:00:00Z' }), /invalid time/);
+  });
+
   it('is played at its speed during trouble, and skips a quiet time', async () => {
     const scene = twoNodes();
     const failedMs = scene.nowMs;
@@ -85,6 +110,7 @@ describe('the search of the map', () => {
   const scene = twoNodes().see(
     ...many,
     egressIP('claim.team.web', ['203.0.113.9'], where(dmz)),
+    egressIP('zdup', ['203.0.113.9'], where(dmz)),
     egressIP('six', ['2001:DB8:0::1'], where(dmz)),
   );
   const find = async (text: string): Promise<SearchAnswer> =>
@@ -99,10 +125,20 @@ describe('the search of the map', () => {
     ['2001:db8:0:0::0001', 'egressip/six/2001:db8::1'],
     ['203.0.113.100:443', 'egressip/web/203.0.113.100'],
     ['203.0.113.10', 'address/203.0.113.10'],
+    ['203.0.113.2', 'node/worker-2'],
+    ['sluice why 203.0.113.2', 'address/203.0.113.2'],
+    ['sluice why egressip/zdup 203.0.113.9', 'egressip/zdup/203.0.113.9'],
   ] as const)
     it(`finds ${on} first for "${text}"`, async () => {
       assert.equal((await find(text)).found[0]?.on, on);
     });
+
+  it('calls it a guess when the object that is named does not exist', async () => {
+    for (const text of ['node/worker', 'sluice why a-web', 'sluice why web 203.0.113.9'])
+      assert.equal((await find(text)).isGuess, true, text);
+    for (const text of ['worker', 'node/worker-1', 'sluice why web', 'web 203.0.113.100'])
+      assert.equal((await find(text)).isGuess, undefined, text);
+  });
 
   it('counts what it has left out', async () => {
     const { found, more } = await find('a-web');

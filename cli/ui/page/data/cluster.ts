@@ -13,6 +13,8 @@ interface Shown {
   readonly model: Model;
   /** Undefined = the server answers. */
   readonly outage: Outage | undefined;
+  /** Another time was chosen, and the model is still that of the time before. */
+  readonly isBehind: boolean;
 }
 
 /** `onPresent` is called when the time that is shown reaches the present, or lies beyond it. */
@@ -21,7 +23,10 @@ export function useCluster({ atMs, speed }: Place, onPresent: (futureMs?: number
   const [outage, setOutage] = useState<Outage | undefined>(undefined);
   const last = useRef(nothing);
   const land = useRef(() => {});
+  const wanted = `${atMs} ${speed}`;
+  const answered = useRef(wanted);
   const onUpdate = (update: Update): void => {
+    answered.current = wanted;
     // After a jump in time nothing has moved.
     const isNext = !update.complete || last.current.atMs === 0;
     if (isNext) land.current = prepareFlights(movesBetween(last.current, update));
@@ -40,7 +45,11 @@ export function useCluster({ atMs, speed }: Place, onPresent: (futureMs?: number
     const from = atMs === undefined ? undefined : { atMs, speed };
     return follow(from, { onUpdate, onPresent });
   }, [atMs, speed]);
-  return { model, outage };
+  const isBehind = answered.current !== wanted && atMs !== (model.live ? undefined : model.atMs);
+  if (!isBehind || outage === undefined) return { model, outage, isBehind };
+  // What is known of another time would pass for the answer.
+  const unknown = { ...nothing, atMs: atMs ?? 0, live: atMs === undefined };
+  return { model: unknown, outage, isBehind: false };
 }
 
 /** Asks until the server answers. Call the result to stop. */

@@ -1,4 +1,5 @@
 /** The place in the page: everything that a link contains. */
+import { parseQueryTime } from '../../../shared/time.ts';
 
 export interface Place {
   /** A time in the past, in milliseconds since 1970; undefined = now. */
@@ -25,10 +26,7 @@ export type Go = (to: Partial<Place>) => void;
 /** As in the commands, a time without a zone is in UTC. NaN = it is no time. */
 function timeOf(text: string): number {
   if (/^\d{13}$/.test(text)) return Number(text);
-  // In a query, the plus of `+02:00` reads as a blank.
-  const [, day, clock, zone = 'Z'] =
-    /^(\d{4}-\d\d-\d\d)[T ]([\d:.]+)(Z|[ +-]\d\d:\d\d)?$/i.exec(text) ?? [];
-  return day === undefined ? Number.NaN : Date.parse(`${day}T${clock}${zone.replace(' ', '+')}`);
+  return parseQueryTime(text) ?? Number.NaN;
 }
 
 export function placeOf(hash: string): Place {

@@ -108,9 +108,12 @@ export async function ask<T>(path: string, query: Query, asking: Asking = {}): P
   const { signal, onCost } = asking;
   const words = new URLSearchParams(query.map(([name, value]) => [name, String(value)]));
   const bounded = AbortSignal.any([AbortSignal.timeout(ANSWER_MS), ...(signal ? [signal] : [])]);
+  // Without a stream there is no heartbeat. The question stays open, because it may only be slow.
+  const silence = setTimeout(() => streams === 0 && noteOutage(), SILENCE_MS);
   const response = await fetch(`/api/${path}?${words}`, { signal: bounded }).catch(() => undefined);
   // A proxy may answer in place of the server, and not with JSON.
   const answer: unknown = await response?.json().catch(() => undefined);
+  clearTimeout(silence);
   const isRefused = response?.status === 401;
   if (response === undefined || answer === undefined || isRefused) {
     if (signal?.aborted !== true) noteOutage(isRefused);
