@@ -81,10 +81,15 @@ export function ClusterMap({ model, planned, place, go }: Props) {
 /** The words for drained nodes that still do some work, by node. */
 function drainsOf({ verdict, routing }: Model): ReadonlyMap<string, string> {
   const routers = (routing?.config?.drains ?? []).filter(({ state }) => state !== 'Withdrawn');
-  const unfinished = verdict.problems.filter(({ reason }) => reason === 'DrainNotFinished');
+  const nodesWith = (wanted: string): readonly string[] =>
+    verdict.problems
+      .filter(({ reason }) => reason === wanted)
+      .map(({ object }) => object.slice('node/'.length));
+  // The config does not know the routers of hand-written sessions.
+  const stillRouting = [...routers.map(({ node }) => node), ...nodesWith('RoutesNotWithdrawn')];
   return new Map([
-    ...routers.map(({ node }) => [node, 'draining, still routes'] as const),
-    ...unfinished.map(({ object }) => [object.slice('node/'.length), 'draining'] as const),
+    ...stillRouting.map((node) => [node, 'draining, still routes'] as const),
+    ...nodesWith('DrainNotFinished').map((node) => [node, 'draining'] as const),
   ]);
 }
 

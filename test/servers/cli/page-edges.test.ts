@@ -110,6 +110,7 @@ describe('the page of sluice ui, at its edges', function () {
     const card = page.locator('.card', { hasText: 'worker-b keeps its BGP routes' });
     await card.getByText('undrain another router before you reboot it').waitFor();
     assert.match(await page.locator('h1').innerText(), /1 router not drained yet/);
+    await sees('draining, still routes', '.map');
     await card.locator('.head').click();
     await sees('worker-b is not drained yet: it keeps its BGP routes', '.chosen');
     await photograph(page, 'kept-routes');
