@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
 import { repository } from '../../dev/controlplane/go-module.ts';
 import type { Bundled } from '../notices/packages.ts';
-import { nodeVersion } from './runtimes.ts';
+import { platforms } from './runtimes.ts';
 
 interface Component {
   readonly 'bom-ref': string;
@@ -21,7 +21,7 @@ interface Bill {
 }
 
 /**
- * What npm knows of the packages, and the two versions of Node. Without time and serial number, so
+ * What npm knows of the packages, and each version of Node. Without time and serial number, so
  * that the same release has the same bill.
  */
 export function billOfMaterials(bundled: readonly Bundled[]): string {
@@ -36,7 +36,7 @@ export function billOfMaterials(bundled: readonly Bundled[]): string {
   delete bill.serialNumber;
   delete bill.metadata.timestamp;
   bill.metadata.component.name = 'sluice';
-  bill.components.push(node(imageNode(), 'image'), node(nodeVersion, 'command line'));
+  bill.components.push(...nodeComponents());
   return `${JSON.stringify(bill, undefined, 2)}\n`;
 }
 
@@ -63,11 +63,15 @@ function imageNode(): string {
   return version;
 }
 
-const node = (version: string, part: string): Component => ({
-  'bom-ref': `node@${version}`,
-  type: 'application',
-  name: 'node',
-  version,
-  description: `Node.js, in the ${part}`,
-  purl: `pkg:github/nodejs/node@v${version}`,
-});
+/** A version may serve the image and several programs. */
+function nodeComponents(): readonly Component[] {
+  const users = [{ name: 'the image', version: imageNode() }, ...platforms];
+  return [...Map.groupBy(users, ({ version }) => version)].map(([version, own]) => ({
+    'bom-ref': `node@${version}`,
+    type: 'application',
+    name: 'node',
+    version,
+    description: `Node.js, for ${own.map(({ name }) => name).join(', ')}`,
+    purl: `pkg:github/nodejs/node@v${version}`,
+  }));
+}

@@ -45,7 +45,8 @@ export function buildProgram(platform: Platform, bundle: string, program: string
     };
     writeFileSync(config, JSON.stringify(settings));
     const here = platformOf(`${process.platform.replace('darwin', 'macos')}-${process.arch}`);
-    execFileSync(nodeFor(here), ['--build-sea', config], { stdio: 'pipe' });
+    // Node reads only code that its own version has packed.
+    execFileSync(nodeFor({ ...here, version: platform.version }), ['--build-sea', config], { stdio: 'pipe' });
     renewSignature(program, platform.name);
     chmodSync(program, 0o755);
   } finally {
