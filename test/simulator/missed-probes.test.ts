@@ -1,11 +1,12 @@
 /** Routers that miss their probes during edits and drains, judged by each neighbor's table. */
 import assert from 'node:assert/strict';
-import { EGRESSIPS, FRR_CONFIGURATIONS } from '../../core/kinds.ts';
+import { EGRESSIPS, FRR_CONFIGURATIONS, SESSIONS } from '../../core/kinds.ts';
 import { planOf } from './plan.ts';
 import { FIRST, type Racks, routedRacks, SECOND } from './rollouts/racks.ts';
 import { isCurrent } from './rollouts/truth.ts';
 import { neighborsOf } from './routing/objects.ts';
 import { configOf, statusOf } from './routing/truth.ts';
+import { remove } from './routing/workload.ts';
 import { simulate } from './simulate.ts';
 
 const TWO_RACKS = ['n1', 'n2', 'n4', 'n5'];
@@ -123,6 +124,15 @@ function hiddenRouters(areEgressNodes: boolean) {
     assert.deepEqual([racks.hops(FIRST), statusOf(configOf(racks.state)).phase], ['n1', 'Ready']);
   });
 
+  it('differ from a dead one that the control plane leaves Ready', async () => {
+    const racks = await hidden([], 0);
+    drain(racks, 'n4');
+    await racks.pass(2);
+    racks.fleet.powerOff('n1', 3_600_000);
+    await racks.pass(0.5);
+    assert.equal(await racks.outageSeconds(7), 0);
+  });
+
   it('give the routes back to a drained partner when they die', async () => {
     const racks = await hidden(['n1'], 6);
     drain(racks, 'n4');
@@ -133,11 +143,30 @@ function hiddenRouters(areEgressNodes: boolean) {
   });
 }
 
-describe('the last old router of a move', () => {
-  it('stays if its successor dies unheard before the publisher has written', async () => {
-    const { failure } = await simulate(planOf(5_351_800));
-    assert.equal(failure, undefined);
+describe('two routers whose sessions have no report yet', () => {
+  it('keep the routes of their neighbors if both are drained', async () => {
+    const racks = await routedRacks(TWO_RACKS);
+    const { server } = racks.state;
+    for (const node of ['n1', 'n4']) racks.external.frr.silent.add(node);
+    for (const { metadata } of server.list(SESSIONS))
+      if (/^n[14]-/.test(metadata.name)) remove(server, SESSIONS, metadata.name);
+    await racks.pass(0.25);
+    for (const node of ['n1', 'n4']) drain(racks, node);
+    assert.equal(await racks.outageSeconds(1), 0);
   });
+});
+
+describe('a search for lost routes', () => {
+  const mended = {
+    'the successor of the last old router dies unheard before the write': 5_351_800,
+    'a neighbor still refuses the partner after a typo': 5_351_731,
+    'FRR freezes just before its turn, and the partner dies': 5_672_704,
+    'FRR freezes in a drain, and the partner is deleted': 5_672_803,
+  };
+  for (const [story, seed] of Object.entries(mended))
+    it(`finds no fault when ${story}`, async () => {
+      assert.equal((await simulate(planOf(seed))).failure, undefined);
+    });
 });
 
 describe('a node that another client has added to the routers during an outage', () => {

@@ -46,7 +46,9 @@ export function buildProgram(platform: Platform, bundle: string, program: string
     writeFileSync(config, JSON.stringify(settings));
     const here = platformOf(`${process.platform.replace('darwin', 'macos')}-${process.arch}`);
     // Node reads only code that its own version has packed.
-    execFileSync(nodeFor({ ...here, version: platform.version }), ['--build-sea', config], { stdio: 'pipe' });
+    execFileSync(nodeFor({ ...here, version: platform.version }), ['--build-sea', config], {
+      stdio: 'pipe',
+    });
     renewSignature(program, platform.name);
     chmodSync(program, 0o755);
   } finally {

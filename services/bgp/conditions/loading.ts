@@ -1,5 +1,6 @@
 /** A written object proves nothing while the FRR of a router does not load it (ADR 71). */
 import { failureReasons } from '../../../core/events/bgp.ts';
+import type { Path } from '../../../core/routing/paths.ts';
 import {
   type ConditionResult,
   failed,
@@ -14,10 +15,13 @@ import type { State } from '../state/state.ts';
 const FIRST_ADVERTISED: string = 'first-advertised';
 /** It lasts while a router has not loaded the network. */
 const UNLOADED: string = 'unloaded';
+/** It lasts while no router has loaded its latest copy. */
+const ALL_UNLOADED: string = 'all-unloaded';
 
 interface Advertising {
   /** The nodes that should advertise the network. */
   readonly routers: readonly string[];
+  readonly paths: readonly Path[];
   readonly wasReady: boolean;
   /** The reason of the condition while a router has not loaded the network. */
   readonly reason: string;
@@ -31,7 +35,7 @@ export function withLoadedRoutes(
   state: State,
   times: PendingTimes,
   advertised: ConditionResult,
-  { routers, wasReady, reason }: Advertising,
+  { routers, paths, wasReady, reason }: Advertising,
 ): ConditionResult {
   const { type, status } = advertised.condition;
   const isKnown = times.has(FIRST_ADVERTISED);
@@ -39,11 +43,28 @@ export function withLoadedRoutes(
   if (isKnown || isFirst) times.note(FIRST_ADVERTISED);
   // The report of a failure may come after the routing has become Ready.
   const isRecent = isKnown && state.nowMs - times.sinceMs(FIRST_ADVERTISED) < MAX_RELOAD_RESULT_MS;
-  if (wasReady && !isRecent && !times.has(UNLOADED)) return advertised;
-  const failing = failingAmong(state, routers);
-  if (failing.length === 0) return advertised;
-  times.note(UNLOADED);
-  return status === 'True' ? inProgress(type, reason, failureText(state, failing)) : advertised;
+  const isNew = !wasReady || isRecent || times.has(UNLOADED);
+  const unloaded = isNew ? failingAmong(state, routers) : [];
+  if (unloaded.length > 0) times.note(UNLOADED);
+  const failing = unloaded.length > 0 ? unloaded : unloadedCarriers(state, times, paths);
+  if (failing.length === 0 || status !== 'True') return advertised;
+  return inProgress(type, reason, failureText(state, failing));
+}
+
+/** Returns all routers with routes if each may lack them, as one that stepped in while frozen. */
+function unloadedCarriers(
+  state: State,
+  times: PendingTimes,
+  paths: readonly Path[],
+): readonly string[] {
+  if (state.frrFailures.size === 0) return [];
+  const carrying = paths.filter(({ prefixes }) => prefixes.size > 0);
+  const isUnloaded = ({ node, copiedMs }: Path): boolean =>
+    state.frrFailures.has(node) &&
+    (times.has(ALL_UNLOADED) || state.nowMs - copiedMs < MAX_RELOAD_RESULT_MS);
+  if (carrying.length === 0 || !carrying.every(isUnloaded)) return [];
+  times.note(ALL_UNLOADED);
+  return [...new Set(carrying.map(({ node }) => node))].toSorted();
 }
 
 interface Applying {

@@ -130,7 +130,7 @@ export class Moves {
     if (lost.length > 0 && successors?.size && !confirmed.some((path) => successors.has(path.node)))
       return false;
     // No other router could advertise the Layer3 subnet of one that stays.
-    const ownFamilies = familiesOf(scene.mayRun(node) ? own : []);
+    const ownFamilies = familiesOf(scene.running.has(node) ? own : []);
     const ownPaths = confirmed.filter((path) => path.node === node);
     const standIns = stayingPaths(confirmed);
     return lost
@@ -151,7 +151,7 @@ export class Moves {
     return lost
       .filter(
         ({ node, prefixes, ownPrefixes }) =>
-          scene.mayRun(node) && prefixes.size + ownPrefixes.length > 0,
+          scene.running.has(node) && prefixes.size + ownPrefixes.length > 0,
       )
       .every((path) =>
         staying.has(path.peer)

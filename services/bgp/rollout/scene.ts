@@ -35,8 +35,8 @@ export class Scene {
   readonly foreign: ForeignObjects;
   readonly remedies: ConflictRemedies;
   readonly ready: ReadonlySet<string>;
-  /** These nodes miss their probes. They may be dead, or only hidden from the watcher. */
-  readonly silent: ReadonlySet<string>;
+  /** Beside the ready nodes, it has those that miss their probes and may be only hidden. */
+  readonly running: ReadonlySet<string>;
   readonly paths: readonly Path[];
   readonly #pathsByNode: ReadonlyMap<string, readonly Path[]>;
   readonly #reportsByNode: ReadonlyMap<string, readonly Session[]>;
@@ -57,7 +57,7 @@ export class Scene {
     this.foreign = new ForeignObjects(state);
     this.remedies = new ConflictRemedies(state, config, this.foreign);
     this.ready = readyNodes(state);
-    this.silent = possiblyRunningNodes(state).difference(this.ready);
+    this.running = possiblyRunningNodes(state);
     this.paths = reportedPaths(state);
     this.#pathsByNode = Map.groupBy(this.paths, ({ node }) => node);
     const reports = state.sessions.values().filter(({ vrf }) => vrf === '');
@@ -160,21 +160,23 @@ export class Scene {
     return this.ready.has(node) && this.mayBeUnreported(node);
   }
 
-  mayRun(node: string): boolean {
-    return this.ready.has(node) || this.silent.has(node);
+  isSilent(node: string): boolean {
+    return this.running.has(node) && !this.ready.has(node);
   }
 
   /** Whether a silent node has sessions to lose, unless it is dead. */
   mayRouteUnheard(node: string): boolean {
-    return this.silent.has(node) && (this.pathsOf(node).length > 0 || this.mayBeUnreported(node));
+    return this.isSilent(node) && (this.pathsOf(node).length > 0 || this.mayBeUnreported(node));
   }
 
-  /** Whether the neighbor may yet accept a Ready node that has lately rebooted. */
+  /** Whether the neighbor may yet accept a Ready node that has rebooted or had wrong settings. */
   awaitsAnswer(node: string, peer: string): boolean {
     const { state } = this;
     if (!this.ready.has(node) || this.reaches(node, peer)) return false;
-    const latestMs = state.reports.startedMs(node) + neighborWaitMs(0) + MAX_REPORT_DELAY_MS;
-    return !state.hasReached(Math.min(latestMs, state.reports.answerDueMs(node, peer)));
+    const { reports } = state;
+    const rebootMs = reports.startedMs(node) + neighborWaitMs(0) + MAX_REPORT_DELAY_MS;
+    const latestMs = reports.wasRefused(node, peer) ? Infinity : rebootMs;
+    return !state.hasReached(Math.min(latestMs, reports.answerDueMs(node, peer)));
   }
 
   /** Whether the node is in its turn, and has the settings from before it, as after an undo. */

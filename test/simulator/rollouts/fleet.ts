@@ -17,8 +17,10 @@ import type { Pool } from './settings.ts';
 export const NOT_READY_AFTER_MS = 50_000;
 /** A new node is NotReady, and lacks the annotations of `ovnkube-node`, for this long. */
 export const BOOT_MS = 75_000;
-/** A silent router may be dead until it has stayed Ready for five minutes. */
-export const HIDDEN_AFTER_MS = 315_000;
+/** A kubelet rewrites an unchanged status at this interval. */
+const HEARTBEAT_MS = 300_000;
+/** A silent router may be dead until a heartbeat comes, which can be its second. */
+export const HIDDEN_AFTER_MS = HEARTBEAT_MS + 20_000;
 /** After a reboot, the kubelet reports the pod of frr-k8s as not ready for this long. */
 const POD_START_MS = 10_000;
 
@@ -82,12 +84,12 @@ export class Fleet {
   }
 
   /** The last reports of a dead node stay, and say Established. */
-  powerOff(name: string): string {
+  powerOff(name: string, notReadyAfterMs: number = NOT_READY_AFTER_MS): string {
     if (this.dead.has(name)) return '';
     this.lostMs = this.#state.scheduler.nowMs;
     this.#withoutPower.add(name);
     this.#stop(name);
-    this.#after(NOT_READY_AFTER_MS, name, () => {
+    this.#after(notReadyAfterMs, name, () => {
       if (this.#withoutPower.has(name)) this.#report(name, false, false);
     });
     return name;
@@ -118,10 +120,21 @@ export class Fleet {
   hide(names: readonly string[]): string {
     const { ports, scheduler } = this.#state;
     for (const name of names) {
+      if (!ports.hidden.has(name)) this.#beat(name, scheduler.nowMs % HEARTBEAT_MS);
       ports.hidden.add(name);
       this.#noteSilence(name, scheduler.nowMs + HIDDEN_AFTER_MS);
     }
     return names.join();
+  }
+
+  /** Only the heartbeats of hidden nodes matter. */
+  #beat(name: string, afterMs: number): void {
+    this.#after(afterMs, name, () => {
+      const lastHeartbeatTime = new Date(this.#state.scheduler.nowMs).toISOString();
+      const conditions = [{ type: 'Ready', status: 'True', lastHeartbeatTime }];
+      if (!this.dead.has(name)) this.patch(name, { status: { conditions } });
+      this.#beat(name, HEARTBEAT_MS);
+    });
   }
 
   #noteSilence(name: string, untilMs: number): void {
