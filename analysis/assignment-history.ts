@@ -1,5 +1,7 @@
 /** Since when each address has been on its node, and by which decision. */
 import type { Event, StoredEvent } from '../core/events/event.ts';
+import type { WayReported } from '../core/events/outcome.ts';
+import { moverOf } from './incidents/decisions.ts';
 import { maxGapMs } from './incidents/harm.ts';
 
 export interface Assignment {
@@ -63,14 +65,26 @@ export interface Outage {
   readonly lastedMs: number;
 }
 
+/** What a decision does not tell about the cluster. */
+export interface Surroundings {
+  /** A decision that follows the built-in controller does not say so. */
+  readonly isCloud: boolean;
+  readonly way: WayReported | undefined;
+}
+
 /** The outage that the assignment has ended. Undefined for a move, and for a first placement. */
-export function outageBefore(assignment: Assignment | undefined): Outage | undefined {
+export function outageBefore(
+  assignment: Assignment | undefined,
+  { isCloud, way }: Surroundings,
+): Outage | undefined {
   const { before, stored } = assignment ?? {};
   if (assignment === undefined || stored?.event.kind !== 'EgressIPDecided') return undefined;
   if (before?.node !== '' || before.previous === '') return undefined;
-  const { followed, cloud } = stored.event;
+  const { followed } = stored.event;
+  // Advice is not written, so the status may have had a node all the time.
+  if (!followed && way !== undefined && moverOf(way) === 'built-in') return undefined;
   const lastedMs = assignment.sinceMs - before.sinceMs;
-  const isBrief = lastedMs <= maxGapMs(!followed && !cloud, cloud);
+  const isBrief = lastedMs <= maxGapMs(!followed && !isCloud, isCloud);
   const isMove = isBrief && before.previous !== assignment.node;
   return isMove ? undefined : { from: before.previous, lastedMs };
 }

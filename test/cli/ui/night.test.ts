@@ -6,7 +6,7 @@ import { Live } from '../../../cli/ui/live.ts';
 import { replay } from '../../../cli/ui/replay.ts';
 import type { BandAnswer, SearchAnswer } from '../../../cli/ui/wire.ts';
 import type { Fact } from '../../../core/events/fact.ts';
-import { egressIP, node, Scene, seen, START_MS, synced, where } from '../scene.ts';
+import { egressIP, node, probe, Scene, seen, START_MS, synced, where } from '../scene.ts';
 import { logOf, screenAt } from '../stage.ts';
 
 const dmz = { pool: 'dmz' };
@@ -102,6 +102,58 @@ describe('the past of the map', () => {
       .incidents;
     assert.match(summary, /^2 nodes/);
     assert.match(lastSummary, /^worker-2 was reported NotReady: 1 address moved/);
+  });
+});
+
+describe('the arrival of an address', () => {
+  const IP = '203.0.113.100';
+  const labels = { ...dmz, 'k8s.ovn.org/egress-assignable': '' };
+  const worker = (n: number, more = {}): Fact => seen(node(`worker-${n}`, n, labels, more));
+  const on = (...nodes: readonly number[]): Fact => {
+    const items = nodes.map((n) => ({ egressIP: IP, node: `worker-${n}` }));
+    return egressIP('web', [IP], where(dmz), items);
+  };
+  const inAssistOnCloud = (): Scene =>
+    new Scene()
+      .see({ kind: 'PlatformObserved', platform: 'AWS', infrastructureName: '', beside: 'assist' })
+      .see(synced(), worker(1), worker(2), worker(3), on(1))
+      .wait(60_000);
+
+  it('is a move in assist if the cloud has taken its usual time', async () => {
+    const isRestored = async (gapMs: number): Promise<unknown> => {
+      const scene = inAssistOnCloud().see(worker(1, { ready: false }), on());
+      const { get } = await serve(scene.wait(gapMs).see(on(2)));
+      return (await get('/api/map', {})).egressIPs[0].addresses[0].restored;
+    };
+    assert.deepEqual([await isRestored(10_000), await isRestored(40_000)], [undefined, true]);
+  });
+
+  for (const [way, mode] of [
+    ['never', 'enforce'],
+    ['confirmed', 'shadow'],
+  ] as const)
+    it(`ends no outage if only the advice had no node: ${way}, ${mode}`, async () => {
+      const scene = new Scene()
+        .say('publisher', { kind: 'WayReported', way, mode, held: false, builtIn: 'runs' }, '')
+        .see(synced('grpc'), worker(1), probe('worker-1', true), on(1))
+        .see(probe('worker-1', false))
+        .wait(20_000)
+        .see(probe('worker-1', true));
+      const { get } = await serve(scene);
+      assert.doesNotMatch((await get('/api/why', { target: 'web' }))[0].summary, /without a node/);
+      assert.equal((await get('/api/map', {})).egressIPs[0].addresses[0].restored, undefined);
+    });
+
+  it('is a part of the drain that began while the cloud was moving it to that node', async () => {
+    const drained = { drainReason: 'annotation' };
+    const scene = inAssistOnCloud().see(worker(1, drained)).see(on()).wait(3_000);
+    scene.see(worker(2, drained)).wait(7_000).see(on(2)).wait(500).see(on());
+    const { get } = await serve(scene.wait(10_000).see(on(3)));
+    const { incidents } = await get('/api/timeline', {});
+    assert.deepEqual(
+      incidents.map(({ cause }: { cause: string }) => cause),
+      ['NodeDrained'],
+    );
   });
 });
 
