@@ -41,10 +41,10 @@ export async function search(
   typed: string,
   signal: AbortSignal,
 ): Promise<SearchAnswer> {
-  const question = questionOf(typed);
-  const { kind, text, isAddress, owner } = question;
   const facts = await readLatest(log, ['watcher'], signal);
   const objects = facts.flatMap(entriesOf);
+  const question = questionOf(typed, objects);
+  const { kind, text, isAddress, owner } = question;
   const matching = [
     ...objects.filter(({ title, on }) => title.includes(text) || on.split('/')[1]?.includes(text)),
     ...hostEntries(facts).filter(({ title }) => title.includes(text)),
@@ -67,7 +67,11 @@ export async function search(
   const rank = (one: Found): number => 2 * rankOf(one.title, text) + (isNamed(one) ? 0 : 1);
   found.sort((a, b) => rank(a) - rank(b) || compareNames(a.title, b.title));
   const [first] = found;
-  const isGuess = question.isWhole && first !== undefined && !isNamed(first);
+  const isGuess =
+    question.isWhole &&
+    first !== undefined &&
+    !isNamed(first) &&
+    (isAddress || first.title !== text);
   const lists = facts.filter(({ event }) => topicOf(event).kind === 'namespacelist');
   return {
     found: found.slice(0, MAX_FOUND),
@@ -91,14 +95,20 @@ interface Question {
 }
 
 /** Throws Failure 64 for a network. */
-function questionOf(typed: string): Question {
+function questionOf(typed: string, objects: readonly Found[]): Question {
   const line = typed.trim().toLowerCase();
   const operands = line.replace(/^sluice why /, '');
   const words = operands.split(/ +/);
   const isCommand = operands !== line;
   const address = addressIn(words.at(-1) ?? '');
   if (address !== undefined) {
-    const { name: owner } = parseObjectName(words.at(-2) ?? '');
+    const word = words.at(-2) ?? '';
+    const { name } = parseObjectName(word);
+    // The word may also be a kind, an option, or a part of a pasted line.
+    const isOperand = isCommand && !word.startsWith('-') && !explainedKinds.includes(kindOf(word));
+    const isOwner =
+      isOperand || name !== word || objects.some(({ on }) => on === `egressip/${name}`);
+    const owner = isOwner ? name : '';
     return { kind: '', text: address, isAddress: true, owner, isWhole: isCommand || owner !== '' };
   }
   const [first = '', ...rest] = words.join('/').split('/');

@@ -192,6 +192,14 @@ describe('the search of the map', () => {
       assert.equal((await find(text)).isGuess, undefined, text);
   });
 
+  it('opens an address after a word that names no EgressIP, and an exact name', async () => {
+    const before = ['eip', 'sluice why eip', 'sluice why --direct', 'inet', 'Connection from'];
+    for (const text of [...before.map((one) => `${one} 203.0.113.100`), 'sluice why worker-1'])
+      assert.equal((await find(text)).isGuess, undefined, text);
+    for (const text of ['sluice why wbe 203.0.113.100', 'eip/wbe 203.0.113.100', 'web 203.0.113.9'])
+      assert.equal((await find(text)).isGuess, true, text);
+  });
+
   it('counts what it has left out', async () => {
     const { found, more } = await find('a-web');
     assert.deepEqual([found.length, more], [12, 8]);
