@@ -67,12 +67,18 @@ function Outages({ outages, go }: { readonly outages: readonly SluiceOutage[]; r
                 ? `since ${momentOf(fromMs)}`
                 : `${momentOf(fromMs)} to ${momentOf(untilMs)}`}
             </time>{' '}
-            Sluice {untilMs === undefined ? 'is' : 'was'} down: {down.join(', ')}
+            {outageText(down, untilMs === undefined)}
           </button>
         </li>
       ))}
     </ul>
   );
+}
+
+/** Without NATS nothing is known of Sluice: perhaps only the laptop has lost its connection. */
+function outageText(down: readonly string[], goesOn: boolean): string {
+  if (down.join() === 'NATS') return `NATS ${goesOn ? 'does' : 'did'} not answer sluice ui`;
+  return `Sluice ${goesOn ? 'is' : 'was'} down: ${down.join(', ')}`;
 }
 
 function coverageOf(answer: TimelineAnswer): string {

@@ -162,6 +162,11 @@ describe('the page of sluice ui, at its edges', function () {
     await sees('not running', 'h1');
   });
 
+  it('does not call Sluice down when only its own way to NATS is lost', async () => {
+    await visit(pair(), '', DESK, { servicesNow: () => Promise.reject(new Error('closed')) });
+    assert.match(await page.locator('.outages').innerText(), /NATS does not answer sluice ui$/);
+  });
+
   it('shows no answer of another time while the server hangs', async () => {
     const scene = pair();
     const wellMs = scene.nowMs - 1_000;
