@@ -85,6 +85,22 @@ describe('a namespace that cannot join its routed network', () => {
     }
   });
 
+  it('is not one of a hand-written network whose file only omits the label', async () => {
+    const cluster = await withReports({ network: 'own', [PRIMARY_UDN]: '' });
+    const labels = { network: 'own' };
+    const layer2 = { role: 'Primary', subnets: ['10.200.0.0/16'] };
+    const network = { namespaceSelector: { matchLabels: labels }, network: { layer2 } };
+    cluster.put('ClusterUserDefinedNetwork', 'own', { labels, spec: JSON.stringify(network) });
+    const selection = {
+      networkSelectionType: 'ClusterUserDefinedNetworks',
+      clusterUserDefinedNetworkSelector: { networkSelector: { matchLabels: labels } },
+    };
+    const spec = { advertisements: ['PodNetwork'], networkSelectors: [selection] };
+    cluster.put('RouteAdvertisements', 'own', { spec: JSON.stringify(spec) });
+    assert.equal((await planFor(cluster, 'reports', labels)).code, 0);
+    assert.equal((await planFor(cluster, 'mail', labels)).code, 2);
+  });
+
   it('is not one whose label names no routed network', async () => {
     const { text } = await answer(await withReports({ [CLUSTER_UDN]: 'other' }), 'status');
     assert.doesNotMatch(text, /cannot join/);
