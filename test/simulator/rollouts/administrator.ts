@@ -1,12 +1,19 @@
 /** An administrator who edits the config of a routed network, and drains its routers. */
-import { NETWORK_REF } from '../../../core/annotations.ts';
+import { NETWORK_REF, TURN_PREFIX } from '../../../core/annotations.ts';
 import { must } from '../../../core/assert.ts';
 import type { JsonObject } from '../../../core/json.ts';
-import { ADVERTISEMENTS, BGP_ROUTINGS, CUDNS, kinds, ROUTINGS } from '../../../core/kinds.ts';
+import {
+  ADVERTISEMENTS,
+  BGP_ROUTINGS,
+  CUDNS,
+  FRR_CONFIGURATIONS,
+  kinds,
+  ROUTINGS,
+} from '../../../core/kinds.ts';
 import type { Draw } from '../draw.ts';
 import { ipv6NeighborOf, zoneLetters, zoneOf } from '../routing/objects.ts';
 import type { ExternalSystems } from '../routing/systems.ts';
-import { configOf, configsOf } from '../routing/truth.ts';
+import { configOf, configsOf, metaOf } from '../routing/truth.ts';
 import { remove } from '../routing/workload.ts';
 import type { Simulation } from '../simulation.ts';
 import { Fleet } from './fleet.ts';
@@ -128,7 +135,7 @@ export class Administrator {
       case 'router reboots':
         return fleet.reboot(draw.one([...routers, ...this.drained]), draw.between(20_000, 120_000));
       case 'router drops out':
-        return fleet.dropOut(draw.one(routers), draw.between(2_000, 20_000));
+        return fleet.dropOut(draw.one(this.#mostExposed), draw.between(2_000, 20_000));
       case 'routers hidden':
         return this.#hide(draw);
       case 'router added':
@@ -190,6 +197,14 @@ export class Administrator {
     this.#serverIDs.set(name, id);
     if (name === 'without endpoints') return;
     for (const { subnetId } of made.endpoints) region.endpoint(id, subnetId);
+  }
+
+  /** A missed probe matters most at the router that tries a mistake. */
+  get #mostExposed(): readonly string[] {
+    const objects = this.#state.server.list(FRR_CONFIGURATIONS);
+    const labels = new Set(objects.flatMap((one) => Object.keys(metaOf(one).labels ?? {})));
+    const inTurn = this.routers.filter((node) => labels.has(`${TURN_PREFIX}${node}`));
+    return inTurn.length > 0 && this.isMistyped ? inTurn : this.routers;
   }
 
   /** The rule hides one router, or its whole rack. */
