@@ -32,7 +32,7 @@ export function keptRouteProblems(
       return [{ kind: WITHDRAWING, ...about, cause, remedy: 'wait before you reboot it' }];
     }
     if (state !== 'LastRouter') return [];
-    const cause = `${node} keeps its BGP routes in its drain: no other router can take them`;
+    const cause = `${node} keeps its BGP routes, because no other router can take them`;
     const remedy = 'add, repair or undrain another router before you reboot it';
     return [{ kind: LAST_ROUTER, ...about, cause, remedy }];
   });

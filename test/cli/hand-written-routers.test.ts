@@ -68,7 +68,7 @@ describe('a router of hand-written BGP', () => {
     changeNode(bench, 'worker-a', { annotations: node('worker-a', 1).annotations });
     setDrain(bench, 'worker-a', true);
     const { code, out } = await ask(['nodes', 'worker-a'], { log: logOf(bench.log) });
-    assert.match(out, /^worker-a .* keeps its BGP routes in its drain/m);
+    assert.match(out, /^worker-a .* keeps its BGP routes, because no other/m);
     assert.equal(code, 1);
   });
 
