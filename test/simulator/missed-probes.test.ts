@@ -162,6 +162,7 @@ describe('a search for lost routes', () => {
     'a neighbor still refuses the partner after a typo': 5_351_731,
     'FRR freezes just before its turn, and the partner dies': 5_672_704,
     'FRR freezes in a drain, and the partner is deleted': 5_672_803,
+    'the FRR of a silent router loads nothing': 5_002_170,
   };
   for (const [story, seed] of Object.entries(mended))
     it(`finds no fault when ${story}`, async () => {
