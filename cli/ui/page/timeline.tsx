@@ -92,7 +92,7 @@ export function Timeline({ model, place, go }: Props) {
           onInput={({ currentTarget }) => choose(Number(currentTarget.value))}
         />
         <p class="key">
-          <i /> needs attention <i /> addresses move <i /> Sluice down
+          <i /> needs attention <i /> addresses move <i /> Sluice down or silent
         </p>
         <div class="times" aria-hidden="true">
           {[0, 0.25, 0.5, 0.75, 1].map((part) => (
