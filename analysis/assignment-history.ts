@@ -1,6 +1,5 @@
 /** Since when each address has been on its node, and by which decision. */
 import type { Event, StoredEvent } from '../core/events/event.ts';
-import type { WayReported } from '../core/events/outcome.ts';
 import { moverOf } from './incidents/decisions.ts';
 import { maxGapMs } from './incidents/harm.ts';
 
@@ -15,6 +14,8 @@ export interface Assignment {
   readonly stored: StoredEvent;
   /** The assignment before this one, as far as the log goes back. */
   readonly before: Assignment | undefined;
+  /** The decision was not written, so the status may have said something else. */
+  readonly isAdvice: boolean;
 }
 
 interface Known {
@@ -25,15 +26,19 @@ interface Known {
 
 export class AssignmentHistory {
   readonly #byName = new Map<string, Known>();
+  /** Since when Sluice only advises, or no longer does, the oldest first. */
+  readonly #ways: { readonly atMs: number; readonly advises: boolean }[] = [];
 
   /** `address` is canonical, or the invalid text of the spec. */
   of(name: string, address: string): Assignment | undefined {
     return this.#byName.get(name)?.assignments.get(address);
   }
 
-  /** Takes the assigner's events in order; ignores known and other ones. */
+  /** Takes the reports of the way and the decisions that follow them, and ignores known ones. */
   add(stored: StoredEvent): void {
-    const { event, sequence, isUndated } = stored;
+    const { event, sequence, atMs, isUndated } = stored;
+    if (event.kind === 'WayReported')
+      this.#ways.push({ atMs: isUndated ? 0 : atMs, advises: moverOf(event) === 'built-in' });
     if (isUndated) return;
     if (event.kind !== 'EgressIPDecided' && event.kind !== 'EgressIPForgotten') return;
     const known = this.#byName.get(event.name);
@@ -43,10 +48,12 @@ export class AssignmentHistory {
     this.#byName.set(event.name, { uid, sequence, assignments });
     if (event.kind === 'EgressIPForgotten') return;
     const before = known?.uid === uid ? known.assignments : new Map<string, Assignment>();
+    const way = this.#ways.findLast((one) => one.atMs <= atMs);
+    const decision = { stored, isAdvice: !event.followed && way?.advises === true };
     for (const { address } of event.refusals)
-      assignments.set(address, next(before.get(address), '', '', stored));
+      assignments.set(address, next(before.get(address), '', '', decision));
     for (const { address, node, previous } of event.placements)
-      assignments.set(address, next(before.get(address), node, previous, stored));
+      assignments.set(address, next(before.get(address), node, previous, decision));
     const stated = new Map(
       [...event.refusals, ...event.placements].map((one) => [one.address, one]),
     );
@@ -65,24 +72,19 @@ export interface Outage {
   readonly lastedMs: number;
 }
 
-/** What a decision does not tell about the cluster. */
-export interface Surroundings {
-  /** A decision that follows the built-in controller does not say so. */
-  readonly isCloud: boolean;
-  readonly way: WayReported | undefined;
-}
-
-/** The outage that the assignment has ended. Undefined for a move, and for a first placement. */
+/**
+ * The outage that the assignment has ended. Undefined for a move, and for a first placement.
+ * A decision that follows the built-in controller does not say whether it is on a cloud.
+ */
 export function outageBefore(
   assignment: Assignment | undefined,
-  { isCloud, way }: Surroundings,
+  isCloud: boolean,
 ): Outage | undefined {
   const { before, stored } = assignment ?? {};
   if (assignment === undefined || stored?.event.kind !== 'EgressIPDecided') return undefined;
   if (before?.node !== '' || before.previous === '') return undefined;
+  if (before.isAdvice) return undefined;
   const { followed } = stored.event;
-  // Advice is not written, so the status may have had a node all the time.
-  if (!followed && way !== undefined && moverOf(way) === 'built-in') return undefined;
   const lastedMs = assignment.sinceMs - before.sinceMs;
   const isBrief = lastedMs <= maxGapMs(!followed && !isCloud, isCloud);
   const isMove = isBrief && before.previous !== assignment.node;
@@ -100,9 +102,9 @@ function next(
   before: Assignment | undefined,
   node: string,
   previous: string,
-  stored: StoredEvent,
+  decision: Pick<Assignment, 'stored' | 'isAdvice'>,
 ): Assignment {
-  const about = { node, sinceMs: stored.atMs, stored, before };
+  const about = { node, sinceMs: decision.stored.atMs, before, ...decision };
   if (before === undefined) return { ...about, previous };
   if (before.node === node) return before;
   return { ...about, previous: otherNode(before, node) || otherThan(node, previous) };

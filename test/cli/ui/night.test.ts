@@ -144,6 +144,26 @@ describe('the arrival of an address', () => {
       assert.equal((await get('/api/map', {})).egressIPs[0].addresses[0].restored, undefined);
     });
 
+  for (const [then, now, isOutage] of [
+    ['shadow', 'enforce', false],
+    ['enforce', 'shadow', true],
+  ] as const)
+    it(`is judged by the mode of its time: ${then}, later ${now}`, async () => {
+      const way = { kind: 'WayReported', way: 'confirmed', held: false, builtIn: 'off' } as const;
+      const scene = new Scene()
+        .say('publisher', { ...way, mode: then }, '')
+        .see(synced('grpc'), worker(1), probe('worker-1', true), on(1))
+        .see(probe('worker-1', false))
+        .wait(20_000)
+        .see(probe('worker-1', true))
+        .wait(60_000)
+        .say('publisher', { ...way, mode: now }, '');
+      const { get } = await serve(scene);
+      const [{ summary }] = await get('/api/why', { target: 'web' });
+      const [{ restored = false }] = (await get('/api/map', {})).egressIPs[0].addresses;
+      assert.deepEqual([summary.includes('without a node'), restored], [isOutage, isOutage]);
+    });
+
   it('is a part of the drain that began while the cloud was moving it to that node', async () => {
     const drained = { drainReason: 'annotation' };
     const scene = inAssistOnCloud().see(worker(1, drained)).see(on()).wait(3_000);
