@@ -163,6 +163,8 @@ describe('a search for lost routes', () => {
     'FRR freezes just before its turn, and the partner dies': 5_672_704,
     'FRR freezes in a drain, and the partner is deleted': 5_672_803,
     'the FRR of a silent router loads nothing': 5_002_170,
+    'an edit stands at a router that drops out': 5_002_379,
+    'the last of two drained routers drops out': 5_023_591,
   };
   for (const [story, seed] of Object.entries(mended))
     it(`finds no fault when ${story}`, async () => {

@@ -104,6 +104,14 @@ function missedProbesAround(steps: readonly Step[], startMs: number, draw: Draw)
   });
 }
 
+/** A mistyped edit that is not undone stops at a router after about four minutes. */
+function dropoutAtStop(steps: readonly Step[], draw: Draw): readonly Step[] {
+  const last = steps.findLast(({ kind }) => kind.includes('edit'));
+  if (last?.kind !== 'mistyped edit' || !draw.chance(0.7)) return [];
+  const afterMs = last.afterMs + draw.between(280_000, 400_000);
+  return [{ kind: 'router drops out', afterMs, seed: draw.between(1, 2 ** 31 - 1) }];
+}
+
 export function rolloutsOf(seed: number, usual: Shape, draw: Draw): Plan {
   const routing = routingOf(seed);
   const steps: Step[] = [];
@@ -139,6 +147,7 @@ export function rolloutsOf(seed: number, usual: Shape, draw: Draw): Plan {
     add(draw.one(usualOutages), anyMs());
   steps.push(...mistypedRawBefore(steps, drawFor(seed, 'raw lines')));
   steps.push(...missedProbesAround(steps, START_MS[routing], drawFor(seed, 'missed probes')));
+  steps.push(...dropoutAtStop(steps, drawFor(seed, 'dropout at a stop')));
   steps.sort((a, b) => a.afterMs - b.afterMs);
   const routers = routersOf(draw);
   const shape: Shape = {
