@@ -5,6 +5,7 @@ import { recordsLostEvent } from './checkers/log.ts';
 import { playGlobals } from './globals.ts';
 import { FIRST_SITES_SEED, type Plan } from './plan.ts';
 import { servicesOf } from './services.ts';
+import { silencesMs } from './rollouts/steps.ts';
 import { BEGINNING_MS, type Failure, Simulation, type Wrote } from './simulation.ts';
 import { judgeSites } from './sites/judge.ts';
 import { HOLD_MS } from './tenants.ts';
@@ -84,7 +85,9 @@ async function converge(state: Simulation): Promise<void> {
 /** Runs until the cluster is as it should be, and nothing has been written for some time. */
 async function untilQuiet(state: Simulation, limitMs: number): Promise<void> {
   const { scheduler, writes, administrator } = state;
-  const endMs = scheduler.nowMs + limitMs;
+  // A hidden router looks dead at first, and its drain begins anew when that ends.
+  const hiddenMs = state.ports.hidden.size > 0 ? (silencesMs.get('routers hidden') ?? 0) : 0;
+  const endMs = scheduler.nowMs + hiddenMs + limitMs;
   // A move that waits for a drained router is reported as held after eight minutes.
   const mayBeHeld = administrator?.isMistyped || administrator?.drained.size !== 0;
   const isQuick = state.shape.routing === 'named' && !mayBeHeld;
