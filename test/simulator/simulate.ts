@@ -1,11 +1,11 @@
 /** One seed from its beginning to its end. */
+import { MAX_INQUIRING_MS } from '../../core/routing/inquiries.ts';
 import type { Checker } from './checker.ts';
 import { checkersOf } from './checkers/all.ts';
 import { recordsLostEvent } from './checkers/log.ts';
 import { playGlobals } from './globals.ts';
 import { FIRST_SITES_SEED, type Plan } from './plan.ts';
 import { servicesOf } from './services.ts';
-import { silencesMs } from './rollouts/steps.ts';
 import { BEGINNING_MS, type Failure, Simulation, type Wrote } from './simulation.ts';
 import { judgeSites } from './sites/judge.ts';
 import { HOLD_MS } from './tenants.ts';
@@ -29,8 +29,8 @@ const ROUTING_MS = { named: 1_200_000, aws: 1_800_000, azure: 2_400_000, gcp: 2_
 const SILENCE_MS = 600_000;
 /** This is longer than a rollout waits for a report. */
 const QUIET_MS = 250_000;
-/** A router that is new, or gets new peers, has up to ten minutes for its sessions. */
-const LONG_QUIET_MS = 620_000;
+/** A router that is new, or gets new peers, has up to eleven minutes for its sessions. */
+const LONG_QUIET_MS = 680_000;
 
 export async function simulate(
   plan: Plan,
@@ -85,9 +85,7 @@ async function converge(state: Simulation): Promise<void> {
 /** Runs until the cluster is as it should be, and nothing has been written for some time. */
 async function untilQuiet(state: Simulation, limitMs: number): Promise<void> {
   const { scheduler, writes, administrator } = state;
-  // A hidden router looks dead at first, and its drain begins anew when that ends.
-  const hiddenMs = state.ports.hidden.size > 0 ? (silencesMs.get('routers hidden') ?? 0) : 0;
-  const endMs = scheduler.nowMs + hiddenMs + limitMs;
+  const endMs = scheduler.nowMs + limitMs;
   // A move that waits for a drained router is reported as held after eight minutes.
   const mayBeHeld = administrator?.isMistyped || administrator?.drained.size !== 0;
   const isQuick = state.shape.routing === 'named' && !mayBeHeld;
@@ -102,6 +100,9 @@ async function untilQuiet(state: Simulation, limitMs: number): Promise<void> {
     await state.run(10_000);
   }
   state.judge('eventually');
+  // The inquiries of a turn or a drain that has begun late must end by themselves.
+  const inquiry = writes.findLast(({ what }) => what.includes('/bgpsessionstates'));
+  if (inquiry !== undefined && inquiry.atMs > endMs - 60_000) await state.run(MAX_INQUIRING_MS);
   await silence(state, 'finally-silent', SILENCE_MS);
 }
 

@@ -50,7 +50,8 @@ export function rolloutsCauseNoNat(): Checker {
       const node = metaOf(object).annotations?.[ADVERTISED_BY]?.split('/')[2];
       if (node === undefined) return;
       if (collection === FRR_CONFIGURATIONS) routers.add(node);
-      if (type !== 'DELETED' || (asns.size > 1 && routers.has(node))) return;
+      const isRouter = routers.has(node) || state.administrator?.routers.includes(node);
+      if (type !== 'DELETED' || (asns.size > 1 && isRouter)) return;
       if (nodesWithNat(state, 'blue').includes(node)) state.fail(name, `${node} has got NAT`);
     },
   };
