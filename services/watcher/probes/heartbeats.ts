@@ -1,4 +1,4 @@
-/** A kubelet rewrites the status of its Node every five minutes, which shows that the node lives. */
+/** A kubelet rewrites the status of its Node every five minutes, and so shows that it lives. */
 import { listOf, property, textOf } from '../../../core/json.ts';
 import { NODES } from '../../../core/kinds.ts';
 import type { KubeObject, WatchEvent } from '../../../core/ports.ts';
