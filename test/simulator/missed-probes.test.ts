@@ -68,6 +68,36 @@ describe('a correct edit of all racks', () => {
   });
 });
 
+describe('a router whose death no other node can confirm', () => {
+  const steps = {
+    'an edit': (racks: Racks) => racks.edit({ holdSeconds: 60 }),
+    'a drain': (racks: Racks) => drain(racks, 'n4'),
+  };
+  for (const [name, step] of Object.entries(steps))
+    it(`does not replace its hidden partner in ${name}`, async () => {
+      const racks = await routedRacks(['n1', 'n4']);
+      const [dying, hidden] = name === 'an edit' ? ['n4', 'n1'] : ['n1', 'n4'];
+      racks.fleet.hide([hidden]);
+      await racks.pass(11);
+      racks.fleet.powerOff(dying);
+      await racks.pass(0.1);
+      step(racks);
+      for (let second = 0; second < 120; second++) {
+        await racks.state.run(1_000);
+        assert.ok(racks.hops(FIRST).includes(hidden), `${hidden} has left after ${second} s`);
+      }
+    });
+
+  it('holds no drain for good if a firewall hides all routers at once', async () => {
+    const racks = await routedRacks(['n1', 'n4']);
+    racks.fleet.hide(['n1', 'n4']);
+    await racks.pass(0.1);
+    drain(racks, 'n4');
+    assert.equal(await racks.outageSeconds(2), 0);
+    assert.deepEqual([racks.hops(FIRST), statusOf(configOf(racks.state)).phase], ['n1', 'Ready']);
+  });
+});
+
 describe('routers that a firewall begins to hide from the watcher', () => hiddenRouters(false));
 describe('such routers that are also egress nodes', () => hiddenRouters(true));
 
@@ -165,6 +195,7 @@ describe('a search for lost routes', () => {
     'the FRR of a silent router loads nothing': 5_002_170,
     'an edit stands at a router that drops out': 5_002_379,
     'the last of two drained routers drops out': 5_023_591,
+    'a router reboots while the only other one is hidden': 5_244_636,
   };
   for (const [story, seed] of Object.entries(mended))
     it(`finds no fault when ${story}`, async () => {

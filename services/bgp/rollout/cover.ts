@@ -21,8 +21,8 @@ export const workingPaths = (scene: Scene): readonly Path[] =>
   );
 
 /** The neighbor has the routes of a confirmed path, even after a slow reload. */
-export const isConfirmed = ({ state }: Scene, { confirmedMs, copiedMs }: Path): boolean =>
-  state.hasReached(Math.max(confirmedMs, copiedMs + MAX_RELOAD_MS));
+export const isConfirmed = ({ state }: Scene, path: Path): boolean =>
+  state.hasReached(Math.max(path.confirmedMs, path.trustedMs, path.copiedMs + MAX_RELOAD_MS));
 
 /** Returns the address families in which another node has a neighbor. */
 function familiesBeside(scene: Scene, node: string): ReadonlySet<number> {

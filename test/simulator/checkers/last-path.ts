@@ -115,11 +115,8 @@ export function hasPathJustFailed(state: Simulation): boolean {
   const { nowMs } = state.scheduler;
   const cutMs =
     stepsSoFar(state).findLast(({ kind }) => kind === 'sessions cut')?.atMs ?? -Infinity;
-  const { fleet, dead, routers } = administratorOf(state);
-  const { hidden } = state.ports;
-  // A verdict needs another node that answers.
-  const lacksWitness = hidden.size > 0 && routers.every((one) => dead.has(one) || hidden.has(one));
-  const isProbed = state.shape.probing !== 'off' && dead.isDisjointFrom(hidden) && !lacksWitness;
+  const { fleet, dead } = administratorOf(state);
+  const isProbed = state.shape.probing !== 'off' && dead.isDisjointFrom(state.ports.hidden);
   const noticeMs = isProbed ? MAX_PROBING_MS : NOT_READY_AFTER_MS;
   const knownMs = Math.max(fleet.lostMs + noticeMs, cutMs + POLL_MS);
   return nowMs <= knownMs + IN_FLIGHT_MS;
