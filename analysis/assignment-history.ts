@@ -1,7 +1,7 @@
 /** Since when each address has been on its node, and by which decision. */
 import type { Event, StoredEvent } from '../core/events/event.ts';
-import { moverOf } from './incidents/decisions.ts';
 import { maxGapMs } from './incidents/harm.ts';
+import { Movers } from './incidents/movers.ts';
 
 export interface Assignment {
   /** '' = none. */
@@ -26,19 +26,17 @@ interface Known {
 
 export class AssignmentHistory {
   readonly #byName = new Map<string, Known>();
-  /** Since when Sluice only advises, or no longer does, the oldest first. */
-  readonly #ways: { readonly atMs: number; readonly advises: boolean }[] = [];
+  readonly #movers: Movers = new Movers();
 
   /** `address` is canonical, or the invalid text of the spec. */
   of(name: string, address: string): Assignment | undefined {
     return this.#byName.get(name)?.assignments.get(address);
   }
 
-  /** Takes the reports of the way and the decisions that follow them, and ignores known ones. */
+  /** Takes the reports of the way and the decisions after them. It ignores known decisions. */
   add(stored: StoredEvent): void {
     const { event, sequence, atMs, isUndated } = stored;
-    if (event.kind === 'WayReported')
-      this.#ways.push({ atMs: isUndated ? 0 : atMs, advises: moverOf(event) === 'built-in' });
+    this.#movers.add(stored);
     if (isUndated) return;
     if (event.kind !== 'EgressIPDecided' && event.kind !== 'EgressIPForgotten') return;
     const known = this.#byName.get(event.name);
@@ -48,8 +46,8 @@ export class AssignmentHistory {
     this.#byName.set(event.name, { uid, sequence, assignments });
     if (event.kind === 'EgressIPForgotten') return;
     const before = known?.uid === uid ? known.assignments : new Map<string, Assignment>();
-    const way = this.#ways.findLast((one) => one.atMs <= atMs);
-    const decision = { stored, isAdvice: !event.followed && way?.advises === true };
+    const isAdvice = !event.followed && this.#movers.at(atMs) === 'built-in';
+    const decision = { stored, isAdvice };
     for (const { address } of event.refusals)
       assignments.set(address, next(before.get(address), '', '', decision));
     for (const { address, node, previous } of event.placements)

@@ -2,8 +2,8 @@
 import type { Event, StoredEvent } from '../../core/events/event.ts';
 import { failuresIn } from '../../core/node-conditions.ts';
 import type { Snapshot } from '../snapshot.ts';
-import { moverOf } from './decisions.ts';
 import { isSessionDown, isUnassigned, statusNodes } from './harm.ts';
+import { moverOf } from './movers.ts';
 
 /** Of the events that show a loss, so many of the first are kept. */
 const MAX_KEPT_LOSSES: number = 8;

@@ -1,5 +1,6 @@
 /** Reads since when the addresses of an EgressIP have been on their nodes. */
 import { AssignmentHistory } from '../../analysis/assignment-history.ts';
+import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
 import { token } from '../../core/events/subject.ts';
 import { type Readable, readToEnd } from '../shared/read.ts';
 
@@ -9,12 +10,15 @@ export async function readAssignments(
   from: 'all' | 'last-per-subject',
   signal: AbortSignal,
 ): Promise<AssignmentHistory> {
+  const read = (stream: ServiceName, filter: string): Promise<readonly StoredEvent[]> =>
+    Array.fromAsync(readToEnd(log, { streams: [stream], filter, from }, signal));
+  const readDecisions = async (): Promise<readonly StoredEvent[]> => {
+    const decisions: (readonly StoredEvent[])[] = [];
+    for (const name of egressIPs) decisions.push(await read('assigner', `egressip.${token(name)}`));
+    return decisions.flat();
+  };
+  const events = await Promise.all([read('publisher', 'platform.cluster'), readDecisions()]);
   const history = new AssignmentHistory();
-  const ways = { streams: ['publisher'], filter: 'platform.cluster', from } as const;
-  for await (const read of readToEnd(log, ways, signal)) history.add(read);
-  for (const name of egressIPs) {
-    const decisions = { streams: ['assigner'], filter: `egressip.${token(name)}`, from } as const;
-    for await (const read of readToEnd(log, decisions, signal)) history.add(read);
-  }
+  for (const stored of events.flat()) history.add(stored);
   return history;
 }
