@@ -16,7 +16,8 @@ import { holdPlayback } from './page-player.ts';
 type Way = 'ask' | 'assist';
 
 const SEED: number = Number(process.env['SEED'] ?? 1);
-const MAX_WAIT_MS: number = 30_000;
+/** The page pauses seven times as long as an answer took, which is long on a busy machine. */
+const MAX_WAIT_MS: number = 120_000;
 /** The timeline of a young log moves on twice in each second. */
 const REST_MS: number = 4_000;
 const questions: Questions = { egressIP: 'web', address: '10.0.20.10', lost: 'worker-1' };
@@ -78,7 +79,7 @@ async function assertAgrees(
 
 for (const way of ['ask', 'assist'] as const)
   describe(`the page and the commands, ${way === 'ask' ? 'by default' : 'in assist'}`, function () {
-    this.timeout(300_000);
+    this.timeout(600_000);
     if (!hasBrowser())
       return void it('agree', function () {
         lacks(this, 'Chromium is not installed');
