@@ -1,6 +1,8 @@
-/** The claims of the releases between those of `claims.test.ts`. */
+/** The claims of the releases before that of `claims.test.ts`. */
 import { describeClaimsOf } from './released-claims.ts';
 
+describeClaimsOf({ commit: '758a263', version: '0.3.0', hasRecords: false });
+describeClaimsOf({ commit: '291cde7', version: '0.4.0', hasRecords: true });
 describeClaimsOf({ commit: 'dbc25c0', version: '0.5.0', hasRecords: true });
 describeClaimsOf({ commit: '7f9ff4d', version: '0.6.0', hasRecords: true });
 describeClaimsOf({ commit: '22a8335', version: '0.7.0', hasRecords: true });
