@@ -63,6 +63,9 @@ export const patience = {
   timeout: 3_000,
 } as const;
 
+/** How long a connection may take over a forwarded port, behind an API server that is far away. */
+export const FORWARDED_MS: number = 5_000;
+
 /**
  * Each login has its own prefix, so that the server's permissions keep others from reading answers.
  */

@@ -7,10 +7,10 @@ import { open } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import tls, { TLSSocket } from 'node:tls';
 import { openLog } from '../../adapters/nats/connect.ts';
-import type { LogOptions } from '../../adapters/nats/options.ts';
+import { type LogOptions, patience } from '../../adapters/nats/options.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { loopbackCertificate, type ServerCertificate } from '../../dev/emulators/frrk8s/webhook.ts';
 
@@ -103,6 +103,14 @@ describe('a connection to NATS with TLS', () => {
     tls.setDefaultCACertificates([certificates['127.0.0.2'].ca]);
     const { dial } = await fakeServer(certificates['127.0.0.2']);
     assert.equal(await failureOf({ servers: ['nats://127.0.0.2:4222'], dial }), '');
+  });
+
+  it('may take longer over a forwarded port than over a direct one', async function () {
+    this.timeout(30_000);
+    const { dial } = await fakeServer(certificates['127.0.0.2']);
+    const late = () => sleep(patience.timeout + 100).then(dial);
+    const servers = ['tls://127.0.0.2:4222'];
+    assert.equal(await failureOf({ servers, tls: { ca }, dial: late }), '');
   });
 
   for (const [configured, name, isAccepted] of [
