@@ -107,6 +107,7 @@ describe('a connection to NATS with TLS', () => {
 
   it('may take longer over a forwarded port than over a direct one', async function () {
     this.timeout(30_000);
+    const { ca } = certificates['127.0.0.2'];
     const { dial } = await fakeServer(certificates['127.0.0.2']);
     const late = () => sleep(patience.timeout + 100).then(dial);
     const servers = ['tls://127.0.0.2:4222'];
