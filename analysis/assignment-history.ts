@@ -14,8 +14,6 @@ export interface Assignment {
   readonly stored: StoredEvent;
   /** The assignment before this one, as far as the log goes back. */
   readonly before: Assignment | undefined;
-  /** The decision was not written, so the status may have said something else. */
-  readonly isAdvice: boolean;
 }
 
 interface Known {
@@ -33,9 +31,31 @@ export class AssignmentHistory {
     return this.#byName.get(name)?.assignments.get(address);
   }
 
-  /** Takes the reports of the way and the decisions after them. It ignores known decisions. */
+  /**
+   * The outage that the assignment has ended. Undefined for a move, and for a first placement.
+   * A decision that follows the built-in controller does not say whether it is on a cloud.
+   */
+  outageBefore(assignment: Assignment | undefined, isCloud: boolean): Outage | undefined {
+    const { before, stored } = assignment ?? {};
+    if (assignment === undefined || stored?.event.kind !== 'EgressIPDecided') return undefined;
+    if (before?.node !== '' || before.previous === '') return undefined;
+    if (this.#isAdvice(before.stored)) return undefined;
+    const { followed } = stored.event;
+    const lastedMs = assignment.sinceMs - before.sinceMs;
+    const isBrief = lastedMs <= maxGapMs(!followed && !isCloud, isCloud);
+    const isMove = isBrief && before.previous !== assignment.node;
+    return isMove ? undefined : { from: before.previous, lastedMs };
+  }
+
+  /** Advice is not written, so the status may have had a node all the time. */
+  #isAdvice({ event, atMs }: StoredEvent): boolean {
+    const isOwn = event.kind === 'EgressIPDecided' && !event.followed;
+    return isOwn && this.#movers.at(atMs) === 'built-in';
+  }
+
+  /** Takes the reports of the way and the decisions, each in order. It ignores known decisions. */
   add(stored: StoredEvent): void {
-    const { event, sequence, atMs, isUndated } = stored;
+    const { event, sequence, isUndated } = stored;
     this.#movers.add(stored);
     if (isUndated) return;
     if (event.kind !== 'EgressIPDecided' && event.kind !== 'EgressIPForgotten') return;
@@ -46,12 +66,10 @@ export class AssignmentHistory {
     this.#byName.set(event.name, { uid, sequence, assignments });
     if (event.kind === 'EgressIPForgotten') return;
     const before = known?.uid === uid ? known.assignments : new Map<string, Assignment>();
-    const isAdvice = !event.followed && this.#movers.at(atMs) === 'built-in';
-    const decision = { stored, isAdvice };
     for (const { address } of event.refusals)
-      assignments.set(address, next(before.get(address), '', '', decision));
+      assignments.set(address, next(before.get(address), '', '', stored));
     for (const { address, node, previous } of event.placements)
-      assignments.set(address, next(before.get(address), node, previous, decision));
+      assignments.set(address, next(before.get(address), node, previous, stored));
     const stated = new Map(
       [...event.refusals, ...event.placements].map((one) => [one.address, one]),
     );
@@ -70,25 +88,6 @@ export interface Outage {
   readonly lastedMs: number;
 }
 
-/**
- * The outage that the assignment has ended. Undefined for a move, and for a first placement.
- * A decision that follows the built-in controller does not say whether it is on a cloud.
- */
-export function outageBefore(
-  assignment: Assignment | undefined,
-  isCloud: boolean,
-): Outage | undefined {
-  const { before, stored } = assignment ?? {};
-  if (assignment === undefined || stored?.event.kind !== 'EgressIPDecided') return undefined;
-  if (before?.node !== '' || before.previous === '') return undefined;
-  if (before.isAdvice) return undefined;
-  const { followed } = stored.event;
-  const lastedMs = assignment.sinceMs - before.sinceMs;
-  const isBrief = lastedMs <= maxGapMs(!followed && !isCloud, isCloud);
-  const isMove = isBrief && before.previous !== assignment.node;
-  return isMove ? undefined : { from: before.previous, lastedMs };
-}
-
 /** Whether the event alone shows since when each address is where it is. */
 export function isDated(event: Event | undefined): boolean {
   if (event?.kind !== 'EgressIPDecided') return true;
@@ -100,9 +99,9 @@ function next(
   before: Assignment | undefined,
   node: string,
   previous: string,
-  decision: Pick<Assignment, 'stored' | 'isAdvice'>,
+  stored: StoredEvent,
 ): Assignment {
-  const about = { node, sinceMs: decision.stored.atMs, before, ...decision };
+  const about = { node, sinceMs: stored.atMs, stored, before };
   if (before === undefined) return { ...about, previous };
   if (before.node === node) return before;
   return { ...about, previous: otherNode(before, node) || otherThan(node, previous) };

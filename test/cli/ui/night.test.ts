@@ -164,6 +164,19 @@ describe('the arrival of an address', () => {
       assert.deepEqual([summary.includes('without a node'), restored], [isOutage, isOutage]);
     });
 
+  it('is judged by a later report of the mode if the log has no earlier one', async () => {
+    const way = { kind: 'WayReported', way: 'confirmed', held: false, builtIn: 'off' } as const;
+    const scene = new Scene()
+      .see(synced('grpc'), worker(1), probe('worker-1', true), on(1))
+      .see(probe('worker-1', false))
+      .wait(20_000)
+      .see(probe('worker-1', true))
+      .wait(60_000)
+      .say('publisher', { ...way, mode: 'shadow' }, '');
+    const { get } = await serve(scene);
+    assert.equal((await get('/api/map', {})).egressIPs[0].addresses[0].restored, undefined);
+  });
+
   it('is a part of the drain that began while the cloud was moving it to that node', async () => {
     const drained = { drainReason: 'annotation' };
     const scene = inAssistOnCloud().see(worker(1, drained)).see(on()).wait(3_000);
