@@ -1,6 +1,8 @@
 /** Routers that miss their probes during edits and drains, judged by each neighbor's table. */
 import assert from 'node:assert/strict';
+import { incidentHistory } from '../../cli/history/incidents.ts';
 import { EGRESSIPS, FRR_CONFIGURATIONS, SESSIONS } from '../../core/kinds.ts';
+import { logOf, screenAt } from '../cli/stage.ts';
 import { planOf } from './plan.ts';
 import { FIRST, type Racks, routedRacks, SECOND } from './rollouts/racks.ts';
 import { isCurrent } from './rollouts/truth.ts';
@@ -49,6 +51,16 @@ describe('an edit that has stopped at a router', () => {
 });
 
 describe('a correct edit of all racks', () => {
+  it('keeps the sessions of its last router while the watcher cannot report them', async () => {
+    const racks = await routedRacks(['n1', 'n2']);
+    racks.edit({ holdSeconds: 60 });
+    while (!racks.applied().message.includes('n2 is Verifying')) await racks.state.run(100);
+    racks.state.processes.pause('watcher', 420_000);
+    await racks.pass(1);
+    assert.equal(await racks.outageSeconds(10, [...OTHER_RACK]), 0);
+    racks.assertFinished();
+  });
+
   it('goes on when its first router dies', async () => {
     const racks = await routedRacks(TWO_RACKS);
     racks.edit({ holdSeconds: 60 });
@@ -87,6 +99,34 @@ describe('a router whose death no other node can confirm', () => {
         assert.ok(racks.hops(FIRST).includes(hidden), `${hidden} has left after ${second} s`);
       }
     });
+
+  it('undoes no finished drain of a router that has no session', async () => {
+    const racks = await routedRacks(['n1', 'n4']);
+    drain(racks, 'n4');
+    await racks.pass(2);
+    for (const neighbor of [FIRST, SECOND]) racks.external.cutLinks.add(`n4 ${neighbor}`);
+    racks.external.stir();
+    await racks.pass(5);
+    const objects = () => JSON.stringify(racks.state.server.list(FRR_CONFIGURATIONS));
+    const before = objects();
+    racks.fleet.hide(['n1', 'n4']);
+    await racks.pass(0.5);
+    assert.equal(objects(), before);
+  });
+
+  it('has no incident from before its death', async () => {
+    const { state, fleet, pass } = await routedRacks(['n1', 'n4']);
+    fleet.hide(['n1', 'n4']);
+    await pass(4);
+    const diedMs = state.scheduler.nowMs;
+    fleet.powerOff('n4');
+    await pass(5);
+    const screen = screenAt(state.scheduler.nowMs);
+    const ask = { output: 'json', settings: { excluded: undefined } } as const;
+    await incidentHistory(logOf(state.log.history), ask, screen);
+    const [{ start }] = JSON.parse(screen.text()).incidents;
+    assert.ok(Date.parse(start) >= diedMs, start);
+  });
 
   it('holds no drain for good if a firewall hides all routers at once', async () => {
     const racks = await routedRacks(['n1', 'n4']);
