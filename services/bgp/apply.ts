@@ -114,11 +114,12 @@ function observeResource<T extends BgpConfig | BgpRouting>(
 ): boolean {
   const before = known.get(idOf(observed));
   known.set(idOf(observed), observed);
-  return before === undefined || withoutStatus(before) !== withoutStatus(observed);
+  return before === undefined || withoutEcho(before) !== withoutEcho(observed);
 }
 
-const withoutStatus = (resource: BgpConfig | BgpRouting): string =>
-  canonicalJson({ ...resource, status: undefined });
+/** A fallback waits until the watcher has reported the phase Degraded. */
+const withoutEcho = (resource: BgpConfig | BgpRouting): string =>
+  canonicalJson({ ...resource, status: resource.status.phase === 'Degraded' });
 
 function observePodSubnets(state: State, { name, annotations }: Node): boolean {
   const cidrs = nodeSubnets(annotations).value ?? [];
