@@ -1,7 +1,7 @@
 /** The delays of frr-k8s, and the consent that lets a rollout go on (ADR 28). */
 import { BFD_PROFILE, CONTINUE_ROLLOUT } from './annotations.ts';
 import { configTopic } from './events/apis.ts';
-import type { BgpConfig } from './events/bgp.ts';
+import type { BgpConfig, ObservedStatus } from './events/bgp.ts';
 import { canonicalJson } from './json.ts';
 import { hashOf } from './names.ts';
 
@@ -25,6 +25,10 @@ export const neighborWaitMs = (errorsMs: number): number =>
 
 /** Whether each neighbor has its own table. In a cloud, all are endpoints of one route server. */
 export const hasOwnTables = (config: BgpConfig | undefined): boolean => config?.aws === undefined;
+
+/** Whether the status says that a rollout is under way. */
+export const isReplacingSessions = ({ conditions }: ObservedStatus): boolean =>
+  conditions.some(({ reason }) => reason === 'ReplacingSessions');
 
 /** How far the administrator lets this edit go: past a stop, or also through the last path. */
 export type Consent = 'none' | 'continue' | 'last-path';

@@ -7,6 +7,7 @@ import { topicOf } from '../../core/events/subject.ts';
 import { canonicalJson, same } from '../../core/json.ts';
 import { selectionTopics, type TopicKind } from '../../core/kinds.ts';
 import { nodeSubnets, primaryIfaddr } from '../../core/node-annotations.ts';
+import { isReplacingSessions } from '../../core/rollout.ts';
 import { applyRoutingFact, setMember } from '../../core/routing/apply.ts';
 import { keyOf } from '../../core/routing/facts.ts';
 import { decidedOn, removesLabel } from '../../core/routing/ownership.ts';
@@ -117,9 +118,9 @@ function observeResource<T extends BgpConfig | BgpRouting>(
   return before === undefined || withoutEcho(before) !== withoutEcho(observed);
 }
 
-/** A fallback waits until the watcher has reported the phase Degraded. */
+/** A fallback waits until the watcher no longer reports a rollout that is under way. */
 const withoutEcho = (resource: BgpConfig | BgpRouting): string =>
-  canonicalJson({ ...resource, status: resource.status.phase === 'Degraded' });
+  canonicalJson({ ...resource, status: isReplacingSessions(resource.status) });
 
 function observePodSubnets(state: State, { name, annotations }: Node): boolean {
   const cidrs = nodeSubnets(annotations).value ?? [];

@@ -7,7 +7,7 @@ import { planOf } from './plan.ts';
 import { FIRST, type Racks, routedRacks, SECOND } from './rollouts/racks.ts';
 import { isCurrent } from './rollouts/truth.ts';
 import { neighborsOf } from './routing/objects.ts';
-import { configOf, statusOf } from './routing/truth.ts';
+import { configOf, configsOf, statusOf } from './routing/truth.ts';
 import { remove } from './routing/workload.ts';
 import { simulate } from './simulate.ts';
 
@@ -50,16 +50,37 @@ describe('an edit that has stopped at a router', () => {
   }
 });
 
-describe('a correct edit of all racks', () => {
-  it('keeps the sessions of its last router while the watcher cannot report them', async () => {
-    const racks = await routedRacks(['n1', 'n2']);
-    racks.edit({ holdSeconds: 60 });
-    while (!racks.applied().message.includes('n2 is Verifying')) await racks.state.run(100);
-    racks.state.processes.pause('watcher', 420_000);
+describe('a stopped router whose partner dies', () => {
+  it('steps in although the status of the config can no longer be written', async () => {
+    const racks = await routedRacks(['n1', 'n4']);
+    const { server, shape } = racks.state;
+    for (const neighbor of [FIRST, SECOND]) racks.external.expectedAsns.set(neighbor, 65_001);
+    racks.edit({ localASN: 65_010 });
     await racks.pass(1);
-    assert.equal(await racks.outageSeconds(10, [...OTHER_RACK]), 0);
-    racks.assertFinished();
+    const refusal = { status: 403, why: 'refused', untilMs: Infinity };
+    server.refusal = { collection: configsOf(shape), ...refusal };
+    await racks.pass(4);
+    racks.fleet.powerOff('n4');
+    await racks.pass(1.5);
+    assert.equal(racks.hops(FIRST), 'n1');
   });
+});
+
+describe('a correct edit of all racks', () => {
+  for (const phase of ['Ready', 'Degraded'])
+    it(`keeps sessions that the watcher cannot report, if the config was ${phase}`, async () => {
+      const racks = await routedRacks(phase === 'Ready' ? ['n1', 'n2'] : ['n1', 'n2', 'n3']);
+      for (const neighbor of neighborsOf('c')) racks.external.silentPeers.add(neighbor);
+      racks.external.stir();
+      await racks.pass(12);
+      assert.equal(statusOf(configOf(racks.state)).phase, phase);
+      racks.edit({ holdSeconds: 60 });
+      while (!racks.applied().message.includes('n2 is Verifying')) await racks.state.run(100);
+      racks.state.processes.pause('watcher', 420_000);
+      await racks.pass(1);
+      assert.equal(await racks.outageSeconds(10, [...OTHER_RACK]), 0);
+      assert.ok(isCurrent(racks.state, 'n2'));
+    });
 
   it('goes on when its first router dies', async () => {
     const racks = await routedRacks(TWO_RACKS);
