@@ -153,7 +153,10 @@ export class Simulation {
       settle(this, draw(this.plan.seed, 'beginning'));
       settleRouting(this, draw(this.plan.seed, 'routing beginning'));
     });
-    for (const name of nodeNames) if (this.draw.chance(0.1)) this.ports.setReachable(name, false);
+    for (const name of nodeNames.filter(() => this.draw.chance(0.1))) {
+      this.ports.setReachable(name, false);
+      this.ports.neverHeard.add(name);
+    }
     if (this.plan.shape.drains !== undefined) new Maintenance(this).begin();
     for (const [index, step] of this.plan.steps.entries())
       this.scheduler.after(step.afterMs, undefined, `step ${index}`, () => this.#step(index));

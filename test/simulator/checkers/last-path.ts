@@ -116,7 +116,8 @@ export function hasPathJustFailed(state: Simulation): boolean {
   const cutMs =
     stepsSoFar(state).findLast(({ kind }) => kind === 'sessions cut')?.atMs ?? -Infinity;
   const { fleet, dead } = administratorOf(state);
-  const isProbed = state.shape.probing !== 'off' && dead.isDisjointFrom(state.ports.hidden);
+  const unheard = state.ports.hidden.union(state.ports.neverHeard);
+  const isProbed = state.shape.probing !== 'off' && dead.isDisjointFrom(unheard);
   const noticeMs = isProbed ? MAX_PROBING_MS : NOT_READY_AFTER_MS;
   const knownMs = Math.max(fleet.lostMs + noticeMs, cutMs + POLL_MS);
   return nowMs <= knownMs + IN_FLIGHT_MS;
