@@ -13,6 +13,8 @@ export const MAX_POLL_MS: number = 120_000;
 export const MAX_REPORT_DELAY_MS: number = MAX_RELOAD_MS + MAX_POLL_MS;
 /** The time that a neighbor gets to learn or forget the prefixes of a copy. */
 export const ROUTES_DELAY_MS: number = 15_000;
+/** frr-k8s repeats a failed reload and reports the result, each at a tick of 30 s. */
+export const MAX_RELOAD_RESULT_MS: number = 90_000;
 
 /** BIRD refuses a router for up to five minutes after an error. OpenBGPD soon reaches eight. */
 const MIN_NEIGHBOR_WAIT_MS: number = 480_000;

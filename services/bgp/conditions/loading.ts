@@ -1,5 +1,6 @@
 /** A written object proves nothing while the FRR of a router does not load it (ADR 71). */
 import { failureReasons } from '../../../core/events/bgp.ts';
+import { MAX_RELOAD_RESULT_MS } from '../../../core/rollout.ts';
 import type { Path } from '../../../core/routing/paths.ts';
 import {
   type ConditionResult,
@@ -8,7 +9,7 @@ import {
   type PendingTimes,
   type PreviousDecision,
 } from '../state/condition.ts';
-import { failingAmong, failureText, MAX_RELOAD_RESULT_MS } from '../state/frr-failures.ts';
+import { failingAmong, failureText } from '../state/frr-failures.ts';
 import type { State } from '../state/state.ts';
 
 /** It begins when the network is first in the copies, and lasts as long as the routing. */

@@ -61,7 +61,9 @@ export function coverOf(
     covers(paths, needed) &&
     neighbors.every((peer) => coversAt(peer, paths, own)) &&
     awaited.every((one) => !shared.has(one) || paths.some(({ family }) => family === one));
-  const isOther = (path: Path): boolean => path.node !== node;
+  // Routers that all load nothing must not wait for each other, because the edit may repair them.
+  const isFailing = scene.state.frrFailures.has(node);
+  const isOther = (path: Path): boolean => path.node !== node && (isFailing || !path.mayLackRoutes);
   // Two stopped routers that each have a neighbor left must not wait for each other in an undo.
   const mayBeInTurn = scene.turnOf(node) !== undefined && scene.config.aws === undefined;
   const usable = mayBeInTurn ? candidates.all : candidates.atRest;

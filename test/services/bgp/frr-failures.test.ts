@@ -201,6 +201,21 @@ describe('a rollout beside a mistyped raw line', () => {
     assert.equal(cluster.condition(APPLIED), 'False ApplyFailed');
   });
 
+  it('keeps the only router that has loaded a new network', async () => {
+    const cluster = await mistype(await oneGroup(2), '1');
+    await addRouting(cluster);
+    await cluster.pass(10 * MINUTE);
+    const counts = new Set<number>();
+    const react = cluster.react.bind(cluster);
+    cluster.react = () => react().finally(() => counts.add(advertisers(cluster)));
+    await edit(cluster, { holdTime: '9s' });
+    await cluster.pass(30 * MINUTE);
+    assert.deepEqual([...counts], [1]);
+    await repair(cluster);
+    await cluster.pass(30 * MINUTE);
+    assert.deepEqual([cluster.condition(APPLIED), counts.has(0)], ['True Applied', false]);
+  });
+
   it('changes eleven routers of twelve, although the first one fails', async () => {
     const cluster = await mistype(await oneGroup(12), '0');
     await edit(cluster, { localASN: 65_010 });
