@@ -143,7 +143,7 @@ describe('a router whose death no other node can confirm', () => {
     fleet.powerOff('n4');
     await pass(5);
     const screen = screenAt(state.scheduler.nowMs);
-    const ask = { output: 'json', settings: { excluded: undefined } } as const;
+    const ask = { output: 'json', sinceMs: undefined, settings: { excluded: undefined } } as const;
     await incidentHistory(logOf(state.log.history), ask, screen);
     const [{ start }] = JSON.parse(screen.text()).incidents;
     assert.ok(Date.parse(start) >= diedMs, start);
@@ -257,6 +257,7 @@ describe('a search for lost routes', () => {
     'an edit stands at a router that drops out': 5_002_379,
     'the last of two drained routers drops out': 5_023_591,
     'a router reboots while the only other one is hidden': 5_244_636,
+    'a frozen FRR gets its old sessions back after it was given a typo': 5_863_532,
   };
   for (const [story, seed] of Object.entries(mended))
     it(`finds no fault when ${story}`, async () => {

@@ -41,7 +41,9 @@ interface Candidates {
 }
 
 export function coverCandidates(scene: Scene): Candidates {
-  const all = stayingPaths(workingPaths(scene));
+  // A consent lets the edit pass routers that have not loaded it.
+  const counts = (path: Path): boolean => !path.mayLackSettings || scene.consent !== 'none';
+  const all = stayingPaths(workingPaths(scene)).filter(counts);
   return { all, atRest: all.filter(({ node }) => scene.turnOf(node) === undefined) };
 }
 
