@@ -43,7 +43,7 @@ export interface ApiObject {
 const json = 'application/json';
 const mergePatch = 'application/merge-patch+json';
 const applyPatch = 'application/apply-patch+yaml';
-const BUSY_WAIT: Waiting = { withinMs: 30_000, everyMs: 200 };
+const BUSY_WAIT: Waiting = { everyMs: 200 };
 
 /** Opens a client that keeps its connections and checks the server's certificate. */
 export function openApi(address: ApiAddress, idleMs = 30_000): Api {

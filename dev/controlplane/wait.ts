@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 export const MAX_WAIT_MS: number = 180_000;
 
 export interface Waiting {
-  /** `MAX_WAIT_MS` by default. Give a shorter one only where the deadline is what a test checks. */
+  /** `MAX_WAIT_MS` by default. A test may only give a longer one. */
   readonly withinMs?: number;
   /** How often to look again. */
   readonly everyMs?: number;

@@ -94,7 +94,7 @@ async function isReady(child: ChildProcess): Promise<boolean> {
 async function firstProcess(child: ChildProcess): Promise<number> {
   const { pid } = child;
   const file = `/proc/${pid}/task/${pid}/children`;
-  return await eventually('the box has a process', { withinMs: 5_000 }, () => {
+  return await eventually('the box has a process', () => {
     const [first] = readFileSync(file, 'utf8').trim().split(' ');
     return first ? Number(first) : undefined;
   });

@@ -11,7 +11,7 @@ import { cableTo } from './cable.ts';
 import type { Site } from './site.ts';
 import { addressOf, hosts } from './traffic.ts';
 
-export const waiting = { withinMs: 90_000, everyMs: 100 };
+export const waiting = { everyMs: 100 };
 
 export interface Replica {
   readonly service: ServiceProcess;

@@ -1,11 +1,11 @@
 /** A node falls silent with all active replicas and the NATS server that leads all streams. */
 import { join } from 'node:path';
 import { openLog } from '../../adapters/nats/connect.ts';
-import { eventually } from '../../dev/controlplane/wait.ts';
+import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
 import { oneOf, type Stage } from './harm.ts';
 import { type Site, streams } from './site.ts';
 
-const waiting = { withinMs: 60_000, everyMs: 50 };
+const waiting = { withinMs: MAX_WAIT_MS, everyMs: 50 };
 
 /** Nothing of the node answers again before its addresses have moved. */
 export async function silentNode(stage: Stage): Promise<string> {

@@ -14,7 +14,7 @@ import {
   startServices,
 } from '../../dev/controlplane/services.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
-import { eventually } from '../../dev/controlplane/wait.ts';
+import { eventually, MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
 import { watchEtcd } from './etcd-watch.ts';
 import { Judge } from './judge.ts';
 import { Traffic } from './traffic.ts';
@@ -79,9 +79,9 @@ export class Site {
     const broke = (why: string): void => void deaths.push(`the watch of etcd broke: ${why}`);
     this.#endWatch = await watchEtcd(plane.etcdUrl, observe, broke);
     await this.traffic.open();
-    await nats.quorum(streams, 60_000);
+    await nats.quorum(streams, MAX_WAIT_MS);
     this.#services = await this.newServices(names, {});
-    await this.settled(90_000);
+    await this.settled(MAX_WAIT_MS);
   }
 
   /** Starts services that the caller must stop; `folder` receives their logs. */

@@ -68,7 +68,7 @@ describe('the alerts of an installation', () => {
   async function assertFiring(expected: string[], { seconds = 5, only = /./ } = {}) {
     let found: string[] = [];
     const read = async () => (found = (await prometheus.firing()).filter((one) => only.test(one)));
-    const waiting = { withinMs: 150_000, everyMs: 500, detail: () => `: ${found.join('; ')}` };
+    const waiting = { everyMs: 500, detail: () => `: ${found.join('; ')}` };
     await eventually(`[${expected.join()}] fire`, waiting, async () =>
       same(await read(), expected),
     );

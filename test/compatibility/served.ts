@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { finish } from '../cli/process.ts';
 import type { ControlPlane } from '../../dev/controlplane/controlplane.ts';
+import { MAX_WAIT_MS } from '../../dev/controlplane/wait.ts';
 import { fieldsOf } from './surface.ts';
 
 const routesAt = (nowMs: number): readonly string[] => [
@@ -35,7 +36,7 @@ async function firstEventOf({ body }: Response): Promise<string> {
 
 /** `route /api/map?at application/json`, and a line for each field of the answer. */
 async function routeAt(url: URL): Promise<string[]> {
-  const response = await fetch(url, { signal: AbortSignal.timeout(60_000) });
+  const response = await fetch(url, { signal: AbortSignal.timeout(MAX_WAIT_MS) });
   if (!response.ok) throw new Error(`${url.href}: ${response.status} ${await response.text()}`);
   const [type = ''] = response.headers.get('Content-Type')?.split(';') ?? [];
   const text = await (type === 'text/event-stream' ? firstEventOf(response) : response.text());

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { config, namespace, routing } from '../../dev/cluster/bgp-objects.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { whichManager } from '../../dev/ovnkube/choice.ts';
+import { TIMEOUT_MS } from '../seeds.ts';
 import { NoNatSite } from './no-nat-site.ts';
 
 const ZONES = ['a', 'b'];
@@ -41,7 +42,7 @@ async function natDuringEdit(bgp: object, text: string) {
 }
 
 describe(`pods beside ${whichManager}`, function () {
-  this.timeout(ROLLOUT_MS + 120_000);
+  this.timeout(TIMEOUT_MS + ROLLOUT_MS);
 
   it('keep their address through a new hold time, and after a new local ASN', async () => {
     // Both mostly wait, so they run side by side.

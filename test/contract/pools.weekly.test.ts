@@ -113,7 +113,7 @@ function stories(): void {
 
 async function untilAnswer(command: string, text: RegExp, exitCode: number): Promise<void> {
   let last = '';
-  const waiting = { withinMs: 90_000, everyMs: 3_000, detail: () => last };
+  const waiting = { everyMs: 3_000, detail: () => last };
   await eventually(`sluice ${command} says ${text}, with ${exitCode}`, waiting, async () => {
     const { status, out } = await new Commands(site.chart, site.programs).sluice(command);
     last = out;
@@ -187,7 +187,7 @@ function unmarked(): void {
     const beganMs = performance.now();
     await blockStart(site, 'ending', '10.0.5.6');
     await failOver();
-    await eventually('it exits', { withinMs: 180_000 }, () => !site.manager.isRunning);
+    await eventually('it exits', () => !site.manager.isRunning);
     assert.ok(performance.now() - beganMs >= 59_000);
     await webhook.restore();
     await site.manager.restart();

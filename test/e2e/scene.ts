@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { steps } from '../hooks.ts';
 import { lacks } from '../lacks.ts';
+import { TIMEOUT_MS } from '../seeds.ts';
 import { Addresses } from './addresses.ts';
 import { type Cluster, until } from './cluster/cluster.ts';
 import type { Shape } from './cluster/layout.ts';
@@ -96,7 +97,7 @@ export class Scene {
 
 export function describeCluster(title: string, shape: Shape, body: (scene: Scene) => void): void {
   describe(title, function () {
-    this.timeout(900_000);
+    this.timeout(TIMEOUT_MS * 1.5);
     const scene = new Scene();
 
     before(async function () {

@@ -7,9 +7,10 @@ import { PoolsWebhook, WEBHOOK_CONFIGURATION } from '../../dev/controlplane/pool
 import { type Installed, namespace, openInstalled } from '../chart/installed.ts';
 import { inPools, itAdmitsForPools } from '../chart/pools-cases.ts';
 import { lacks } from '../lacks.ts';
+import { TIMEOUT_MS } from '../seeds.ts';
 
 describe('pools on the oldest supported versions', function () {
-  this.timeout(900_000);
+  this.timeout(TIMEOUT_MS * 1.5);
   const environment: NodeJS.ProcessEnv = { ...process.env };
   let system: Installed;
 

@@ -21,9 +21,10 @@ import { range } from '../bench/measure.ts';
 import { openSite, type Site } from '../chart/site.ts';
 import { steps } from '../hooks.ts';
 import { lacks } from '../lacks.ts';
+import { TIMEOUT_MS } from '../seeds.ts';
 
 describe('the oldest supported nats-server', function () {
-  this.timeout(900_000);
+  this.timeout(TIMEOUT_MS * 1.5);
 
   it('answers reads of the history while it copies a bulk load', async () => {
     const server = await startNatsServer(undefined, await installOldestNats());
@@ -46,7 +47,7 @@ describe('the oldest supported nats-server', function () {
 });
 
 describe('the oldest supported versions', function () {
-  this.timeout(900_000);
+  this.timeout(TIMEOUT_MS * 1.5);
   steps();
   const environment: NodeJS.ProcessEnv = { ...process.env };
   let folder = '';

@@ -2,11 +2,12 @@
 import assert from 'node:assert/strict';
 import { version } from '../../adapters/version.ts';
 import { run } from '../../dev/controlplane/helm.ts';
+import { TIMEOUT_MS } from '../seeds.ts';
 import { programBuilder } from './programs.ts';
 import { assertAssigns } from './running.ts';
 
 describe('the command line as a single file', function () {
-  this.timeout(900_000);
+  this.timeout(TIMEOUT_MS * 1.5);
   const build = programBuilder();
   let program = '';
 

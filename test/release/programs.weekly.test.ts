@@ -3,11 +3,12 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { certificatesAt, loadCommands } from '../../tools/release/signature.ts';
+import { TIMEOUT_MS } from '../seeds.ts';
 import { programBuilder } from './programs.ts';
 
 describe('the command line as a single file', function () {
   // Beside other tests, Node needs over three minutes to write the program for macOS.
-  this.timeout(900_000);
+  this.timeout(TIMEOUT_MS * 1.5);
   const build = programBuilder();
 
   it('is a program for Windows without the signature of Node', () => {

@@ -12,6 +12,7 @@ import { freePort } from '../../dev/controlplane/port.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
 import { steps } from '../hooks.ts';
 import { lacks } from '../lacks.ts';
+import { TIMEOUT_MS } from '../seeds.ts';
 import { baseImageOfBoth, obstacle } from './base-image.ts';
 import { podman } from './containers.ts';
 
@@ -32,11 +33,11 @@ describe('the workflows', () => {
     const args = ['tool', '-C', join(repository, 'tools/actionlint'), 'actionlint'];
     const { status, out, err } = await run('go', args);
     assert.equal(status, 0, out + err);
-  }).timeout(600_000);
+  });
 });
 
 describe('the release workflow', function () {
-  this.timeout(900_000);
+  this.timeout(TIMEOUT_MS * 1.5);
   steps();
   let folder = '';
   let host = '';

@@ -6,6 +6,7 @@ import { backupOf } from '../../dev/cluster/backup.ts';
 import { rangeObject } from '../../dev/cluster/claim-objects.ts';
 import { addClaim, endAllHeld, reasonOf } from '../worlds/claims.ts';
 import { labelled, World } from '../worlds/world.ts';
+import { TIMEOUT_MS } from '../seeds.ts';
 import { addressesOf, namespaceOf } from './tenants.ts';
 
 const groups = [
@@ -30,7 +31,7 @@ const stateOf = ({ cluster }: World) => ({
 });
 
 describe('a restore of 10,000 claims and 2,000 holds', function () {
-  this.timeout(1_200_000);
+  this.timeout(TIMEOUT_MS * 2);
   let world: World;
   after(() => world.end());
 

@@ -1,5 +1,6 @@
 /** A rollout over 100 routers, in virtual time and with the default poll of frr-k8s. */
 import assert from 'node:assert/strict';
+import { TIMEOUT_MS } from '../seeds.ts';
 import { lastPath } from './checkers/last-path.ts';
 import { playGlobals } from './globals.ts';
 import { FIRST_ROLLOUT_SEED, planOf } from './plan.ts';
@@ -8,7 +9,7 @@ import { configOf, statusOf } from './routing/truth.ts';
 import { Simulation } from './simulation.ts';
 
 describe('a new hold time for 100 routers outside a cloud', function () {
-  this.timeout(900_000);
+  this.timeout(TIMEOUT_MS * 1.5);
 
   it('is in force within 30 minutes, while three quarters of them keep routing', async () => {
     const routers = Array.from({ length: 100 }, (_, index) => `n${index + 21}`);

@@ -1,4 +1,5 @@
 /** Edits, undos and drains beside a slow frr-k8s, judged by the router's table. */
+import { TIMEOUT_MS } from '../seeds.ts';
 import { assertNoneFailed, assertSometimes } from './passing.ts';
 import { FIRST_ROLLOUT_SEED } from './plan.ts';
 import { simulateMany } from './threads.ts';
@@ -7,7 +8,7 @@ import { simulateMany } from './threads.ts';
 const SEEDS = 200;
 
 describe('edits and drains of a routed network, in simulations', function () {
-  this.timeout(900_000);
+  this.timeout(TIMEOUT_MS * 1.5);
 
   it('take the last path only where nothing else is possible, and come to an end', async () => {
     const tally = await simulateMany(FIRST_ROLLOUT_SEED, SEEDS);

@@ -1,4 +1,5 @@
 /** The BGPSessionStates of a cluster, as the real exporter of frr-k8s writes them. */
+import { MAX_WAIT_MS } from '../../controlplane/wait.ts';
 import { type KubeObject, untilChanged, Watched } from '../../cluster/watched.ts';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
 import { FRR_NAMESPACE, sessionStates, within } from '../../emulators/frrk8s/objects.ts';
@@ -32,7 +33,7 @@ export class Sessions extends Watched<BGPSessionState> {
   }
 
   /** Resolves as soon as the lines are these, in any order; throws with what they are instead. */
-  async are(wanted: readonly (string | RegExp)[], withinMs = 60_000): Promise<void> {
+  async are(wanted: readonly (string | RegExp)[], withinMs = MAX_WAIT_MS): Promise<void> {
     const fits = (line: string, want: string | RegExp): boolean =>
       typeof want === 'string' ? line === want : want.test(line);
     await this.until(`the sessions are\n${wanted.join('\n')}`, withinMs, (lines) => {
@@ -42,7 +43,7 @@ export class Sessions extends Watched<BGPSessionState> {
   }
 
   /** Resolves as soon as there is a line for `session` such as `worker-1 10.0.1.47 Established`. */
-  async has(session: string, withinMs = 60_000): Promise<void> {
+  async has(session: string, withinMs = MAX_WAIT_MS): Promise<void> {
     await this.until(`there is ${session}`, withinMs, (lines) =>
       lines.some((line) => `${line} `.startsWith(`${session} `)),
     );

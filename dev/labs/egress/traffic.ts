@@ -1,5 +1,5 @@
 /** The packets of the pods: from which address each arrived, and whether it was answered. */
-import { eventually } from '../../controlplane/wait.ts';
+import { eventually, MAX_WAIT_MS } from '../../controlplane/wait.ts';
 import type { Box } from '../box.ts';
 import { outside } from './addresses.ts';
 import { type Program, startProgram } from './program.ts';
@@ -58,7 +58,7 @@ export class Traffic {
   }
 
   /** Waits until the packets that a pod sends from now on carry this address, and are answered. */
-  async untilFlowing(name: string, egressIP: string, withinMs = 60_000): Promise<void> {
+  async untilFlowing(name: string, egressIP: string, withinMs = MAX_WAIT_MS): Promise<void> {
     const packets = this.#of(name);
     const sent = packets.length;
     const detail = (): string => `: ${JSON.stringify(packets.slice(-3))}`;

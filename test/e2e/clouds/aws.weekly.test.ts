@@ -2,10 +2,11 @@
 import assert from 'node:assert/strict';
 import { aws } from '../../servers/clouds/emulated.ts';
 import { addressOf, CloudSite } from '../../servers/clouds/site.ts';
+import { TIMEOUT_MS } from '../../seeds.ts';
 import { MINUTE, untilTheEnd, upTo, withoutLogin } from './any-cloud.ts';
 
 describe('on AWS, Sluice', function () {
-  this.timeout(15 * MINUTE);
+  this.timeout(TIMEOUT_MS * 1.5);
   const site = new CloudSite(aws);
   before(() => site.open({ nodes: 3, requestsLogin: true }));
   after(() => site.stop());

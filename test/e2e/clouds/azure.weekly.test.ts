@@ -4,10 +4,11 @@ import { forbidden } from '../../../dev/emulators/azure/azure.ts';
 import { azure } from '../../servers/clouds/emulated.ts';
 import { MACHINES } from '../../servers/clouds/platform.ts';
 import { addressOf, CloudSite, OTHER_HOOK } from '../../servers/clouds/site.ts';
+import { TIMEOUT_MS } from '../../seeds.ts';
 import { MINUTE, untilTheEnd, upTo, withoutLogin } from './any-cloud.ts';
 
 describe('on Azure, Sluice', function () {
-  this.timeout(15 * MINUTE);
+  this.timeout(TIMEOUT_MS * 1.5);
   const site = new CloudSite(azure);
   before(() => site.open({ nodes: 3, requestsLogin: true }));
   after(() => site.stop());

@@ -12,6 +12,7 @@ import { DEPLOYMENT, startSuccessor } from '../../real/bgp/clouds.ts';
 import { azure, gcp } from '../../servers/clouds/emulated.ts';
 import { addressOf, CloudSite, ROUTER } from '../../servers/clouds/site.ts';
 import { theirs } from '../../services/bgp/networks.ts';
+import { TIMEOUT_MS } from '../../seeds.ts';
 import { MINUTE, upTo } from './any-cloud.ts';
 import { crdFilesOf } from './settings.ts';
 
@@ -111,7 +112,6 @@ const routerOf = (asn: number, addresses: readonly string[], more: object = {}):
 });
 
 describe('beside bgp-cloud-connector on Azure, Sluice', function () {
-  this.timeout(10 * MINUTE);
   const site = new CloudSite(azure);
 
   beside(site, 6, () => {
@@ -126,7 +126,7 @@ describe('beside bgp-cloud-connector on Azure, Sluice', function () {
 });
 
 describe('beside bgp-cloud-connector on Google Cloud, Sluice', function () {
-  this.timeout(20 * MINUTE);
+  this.timeout(TIMEOUT_MS * 2);
   const site = new CloudSite(gcp);
   const neighbors = ['10.0.0.5', '10.0.0.6'];
 

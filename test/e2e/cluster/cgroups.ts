@@ -61,7 +61,7 @@ export async function removeCgroup(cgroup: Cgroup): Promise<void> {
   // runc freezes a container while it changes its limits, and a frozen process cannot die.
   for (const file of fs.globSync(below(cgroup, '**/freezer.state')))
     fs.writeFileSync(file, 'THAWED');
-  await eventually(`${cgroup[0]} is empty`, { withinMs: 60_000, everyMs: 250 }, () => {
+  await eventually(`${cgroup[0]} is empty`, { everyMs: 250 }, () => {
     try {
       cgroup.filter((folder) => fs.existsSync(folder)).forEach(removeTree);
       return true;

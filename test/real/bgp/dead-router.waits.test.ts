@@ -1,5 +1,6 @@
 /** A config without timers or BFD, beside real neighbors that offer FRR's 180 s. */
 import assert from 'node:assert/strict';
+import { TIMEOUT_MS } from '../../seeds.ts';
 import { describeRealBgp } from './describe.ts';
 import { openRoutedSite, type RoutedSite, slowPollMs } from './routed-site.ts';
 
@@ -7,7 +8,7 @@ import { openRoutedSite, type RoutedSite, slowPollMs } from './routed-site.ts';
 const MAX_STALE_MS = 31_000;
 
 describeRealBgp('a router that dies under the default settings', function (ground) {
-  this.timeout(900_000);
+  this.timeout(TIMEOUT_MS * 1.5);
   let site: RoutedSite;
   before(async () => {
     site = await openRoutedSite(ground(), { pollMs: slowPollMs, bgp: {} });

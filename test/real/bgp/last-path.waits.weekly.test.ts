@@ -6,6 +6,7 @@ import { openOvnk } from '../../../dev/emulators/ovnk/ovnk.ts';
 import { afterEachTest, steps } from '../../hooks.ts';
 import { lacks } from '../../lacks.ts';
 import { hasRelease, unpackRelease } from '../../released.ts';
+import { TIMEOUT_MS } from '../../seeds.ts';
 import { describeRealBgp } from './describe.ts';
 import { openRoutedSite, type RoutedSite, slowPollMs } from './routed-site.ts';
 
@@ -32,7 +33,7 @@ const withLateWatcher = async (name: string) =>
   name === 'watcher' ? ['sh', '-c', 'sleep 8; exec "$@"', 'sh'] : [];
 
 describeRealBgp('a routed network with real FRR', function (ground) {
-  this.timeout(900_000);
+  this.timeout(TIMEOUT_MS * 1.5);
   steps();
   let folder = '';
   let checkout = '';

@@ -7,6 +7,7 @@ import { eventually } from '../../../dev/controlplane/wait.ts';
 import { afterEachTest, steps } from '../../hooks.ts';
 import { lacks } from '../../lacks.ts';
 import { hasRelease, unpackRelease } from '../../released.ts';
+import { TIMEOUT_MS } from '../../seeds.ts';
 import { describeRealBgp } from './describe.ts';
 import { addFailingLine, MISTYPED_LINE, removeLine } from './raw-line.ts';
 import { openRoutedSite, patience, type RoutedSite, slowPollMs } from './routed-site.ts';
@@ -16,7 +17,7 @@ const RELEASE = '7a0b666b';
 const RELOAD_MS = 8_000;
 
 describeRealBgp('the sessions of 0.13.0', function (ground) {
-  this.timeout(900_000);
+  this.timeout(TIMEOUT_MS * 1.5);
   steps();
   let folder = '';
   let checkout = '';

@@ -107,5 +107,5 @@ describe('the reader of OVSDB files', () => {
     }
     removeFolder(folder);
     assert.ok(rows > 0);
-  }).timeout(300_000);
+  });
 });

@@ -3,6 +3,7 @@ import { birdObstacle } from '../../../dev/labs/bgp/bird.ts';
 import { lacks } from '../../lacks.ts';
 import { describeRealBgp } from '../bgp/describe.ts';
 import { besideBirds, openRoutedSite, type RoutedSite, slowPollMs } from '../bgp/routed-site.ts';
+import { TIMEOUT_MS } from '../../seeds.ts';
 
 const WITH_BFD = { livenessDetection: 'bfd', holdTime: '90s' } as const;
 
@@ -12,7 +13,7 @@ export function describeBesideBird(
   tests: (site: () => RoutedSite) => void,
 ): void {
   describeRealBgp(`${title}, beside BIRD`, function (ground) {
-    this.timeout(2_400_000);
+    this.timeout(TIMEOUT_MS * 4);
     let site: RoutedSite;
     before(async function () {
       if (birdObstacle() !== '') lacks(this, birdObstacle());

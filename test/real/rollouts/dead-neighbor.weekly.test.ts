@@ -24,16 +24,21 @@ describeRealBgp('a node with the config of the BGP guide', (ground) => {
     const neighbors = rig.upstreams.map(({ address }) => ({ address, remoteASN: remoteAsn }));
     config.spec.bgp.peerGroups = [{ nodeSelector: { bgp_router: 'true' }, neighbors }];
     await system.api.apply(config);
-    const hops = () => nextHops(rig.node('worker-1').box, offered);
+    const { box } = rig.node('worker-1');
+    const hops = () => nextHops(box, offered);
     const dying = rig.upstream('upstream-a1');
     const hasBfd = async () => (await dying.session()).bfdState === 'Up';
     await eventually('both work', patience, async () => hops().length === 2 && (await hasBfd()));
     // BFD begins with slow packets, and then changes to its configured interval.
     await dying.shell('sleep 5', 'ip link set eth0 down');
     const diedMs = performance.now();
-    // Without a hold time, FRR 10.4 keeps the route for 31 s.
-    await eventually('one is left', { withinMs: 15_000 }, () => !hops().includes(dying.address));
+    await eventually('one is left', () => !hops().includes(dying.address));
     console.log(`    the route stayed for ${Math.round(performance.now() - diedMs)} ms`);
     assert.equal(hops().length, 1);
+    const shown = await box.shell(`vtysh -c 'show bgp neighbors ${dying.address} json'`);
+    const session = JSON.parse(shown)[dying.address];
+    assert.match(session.lastResetDueTo, /BFD/);
+    // Without a hold time of its own, FRR 10.4 keeps the route for 31 s after BFD has failed.
+    assert.ok(session.bgpTimerHoldTimeMsecs < 180_000);
   });
 });

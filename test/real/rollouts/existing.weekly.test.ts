@@ -16,6 +16,7 @@ import { describeRealBgp } from '../bgp/describe.ts';
 import { patience, RoutedSite, slowPollMs } from '../bgp/routed-site.ts';
 import { openSluiceOnFrr } from '../bgp/sluice-system.ts';
 import { Tables } from '../bgp/tables.ts';
+import { TIMEOUT_MS } from '../../seeds.ts';
 import { playMetalLb, SERVICE } from './metallb.ts';
 
 const GUIDE = 'docs/guide/existing-bgp.md';
@@ -50,7 +51,7 @@ function stepsBetween(heading: string, next?: string): readonly Step[] {
 }
 
 describeRealBgp('the guide for a cluster that has BGP', function (ground) {
-  this.timeout(900_000);
+  this.timeout(TIMEOUT_MS * 1.5);
   steps();
   let site: RoutedSite;
   let services: Tables;

@@ -10,12 +10,13 @@ import { lacks } from '../../lacks.ts';
 import { hasRelease, LAST_RELEASE, unpackRelease } from '../../released.ts';
 import { describeRealBgp } from '../bgp/describe.ts';
 import { inOneGroup, openRoutedSite, patience, type RoutedSite } from '../bgp/routed-site.ts';
+import { TIMEOUT_MS } from '../../seeds.ts';
 
 /** Within this time a write would have reached the routers. */
 const RELOAD_MS = 8_000;
 
 describeRealBgp('a drain beside the default poll of frr-k8s', function (ground) {
-  this.timeout(900_000);
+  this.timeout(TIMEOUT_MS * 1.5);
   steps();
   let folder = '';
   let checkout = '';

@@ -11,10 +11,11 @@ import {
   type RoutedSite,
   slowPollMs,
 } from '../bgp/routed-site.ts';
+import { TIMEOUT_MS } from '../../seeds.ts';
 
 export function describeOneGroup(title: string, tests: (site: () => RoutedSite) => void): void {
   describeRealBgp(`${title}, with two real routers in one group`, function (ground) {
-    this.timeout(900_000);
+    this.timeout(TIMEOUT_MS * 1.5);
     steps();
     let site: RoutedSite;
     before(async () => {

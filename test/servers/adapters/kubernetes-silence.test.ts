@@ -146,5 +146,5 @@ describe('a real API server whose open connections fall silent', () => {
       relay.close();
       await plane.stop();
     }
-  }).timeout(120_000);
+  });
 });

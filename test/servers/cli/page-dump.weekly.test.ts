@@ -17,7 +17,7 @@ async function assertFirstScreen(
     await page.setViewportSize({ width, height });
     await photograph(page, `${name}-${width}`);
     for (const text of texts) {
-      const box = await page.getByText(text).first().boundingBox({ timeout: 10_000 });
+      const box = await page.getByText(text).first().boundingBox();
       assert.ok(box !== null && box.y + box.height <= height, `${text}, ${width} px wide`);
     }
     assert.equal(await page.evaluate('document.documentElement.scrollWidth'), width);

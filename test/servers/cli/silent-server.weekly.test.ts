@@ -15,5 +15,5 @@ describe('a silent server among several', () => {
     } finally {
       await Promise.all([nats.stop(), silent.stop()]);
     }
-  }).timeout(60_000);
+  });
 });

@@ -11,12 +11,12 @@ import type { NatsLog } from '../../../adapters/nats/log.ts';
 import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftovers.ts';
 import { type NatsCluster, startNatsCluster } from '../../../dev/controlplane/nats-cluster.ts';
 import { findTools } from '../../../dev/controlplane/tools.ts';
-import { eventually } from '../../../dev/controlplane/wait.ts';
+import { eventually, MAX_WAIT_MS } from '../../../dev/controlplane/wait.ts';
 import { forever, gone } from '../../adapters/nats-words.ts';
 import { finish, start } from '../../cli/process.ts';
 
 const until = (what: string, isSo: () => boolean | Promise<boolean>) =>
-  eventually(what, { withinMs: 120_000, everyMs: 100 }, async () => isSo());
+  eventually(what, { everyMs: 100 }, async () => isSo());
 
 describe('sluice tail with a cursor file', () => {
   let folder = '';
@@ -63,7 +63,7 @@ describe('sluice tail with a cursor file', () => {
       (await findTools(['nats-server'])).get('nats-server') ?? '',
       folder,
     );
-    await nats.quorum(['SLUICE_HISTORY'], 60_000);
+    await nats.quorum(['SLUICE_HISTORY'], MAX_WAIT_MS);
     log = await openLog({ servers: nats.urls.split(','), name: 'test', replicas: 3 });
     for await (const { pending } of log.subscribe(['watcher'], forever)) if (pending === 0) break;
     last = 0;

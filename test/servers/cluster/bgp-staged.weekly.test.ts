@@ -5,6 +5,7 @@ import { isTurnLabel } from '../../../core/routing/turn-labels.ts';
 import { config, namespace, routing, zones } from '../../../dev/cluster/bgp-objects.ts';
 import { type BgpSystem, openBgpSystem } from '../../../dev/cluster/bgp-system.ts';
 import { steps } from '../../hooks.ts';
+import { TIMEOUT_MS } from '../../seeds.ts';
 
 /** Each of three turns takes up to three minutes, and the first one waits for its cover. */
 const MAX_ROLLOUT_MS = 780_000;
@@ -13,7 +14,7 @@ const MISTYPED_ASN = 56_002;
 const CHANGED = { localASN: 65_002 } as const;
 
 describe('BGP routing', function () {
-  this.timeout(2 * MAX_ROLLOUT_MS);
+  this.timeout(TIMEOUT_MS + 2 * MAX_ROLLOUT_MS);
   steps();
   let system: BgpSystem;
   let sampler: NodeJS.Timeout | undefined;

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { property } from '../../../core/json.ts';
 import { ranges } from '../../../dev/cluster/claim-objects.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
+import { TIMEOUT_MS } from '../../seeds.ts';
 import {
   add,
   claim,
@@ -48,5 +49,5 @@ describe('a restore by the guide', () => {
     await follow(/--local/);
     await follow(/create -f restore/);
     assert.deepEqual(await addressesAtRest(), before);
-  }).timeout(1_200_000);
+  }).timeout(TIMEOUT_MS * 2);
 });

@@ -19,13 +19,14 @@ import { findTools } from '../../../dev/controlplane/tools.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
 import { finish, start } from '../../cli/process.ts';
 import { screenAt } from '../../cli/stage.ts';
+import { TIMEOUT_MS } from '../../seeds.ts';
 import { randomEdits } from './random-edits.ts';
 
 const SEED = Number(process.env['SEED'] || 1);
 const ROUNDS = Number(process.env['EDITS'] || 24);
 
 describe('like kubectl', function () {
-  this.timeout(60_000 + ROUNDS * 10_000);
+  this.timeout(TIMEOUT_MS + ROUNDS * 10_000);
   const { signal } = new AbortController();
   let system: System;
   let log: NatsLog;

@@ -59,7 +59,7 @@ export class UpSession {
   async untilHealthy(): Promise<string> {
     let last: Ran | undefined;
     const detail = (): string => `\n${last?.out}${last?.err}${this.errors}`;
-    await eventually('sluice status exits with 0', { withinMs: 120_000, detail }, async () => {
+    await eventually('sluice status exits with 0', { detail }, async () => {
       last = await this.#status();
       return last.status === 0;
     });

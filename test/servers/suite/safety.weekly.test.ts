@@ -46,7 +46,7 @@ describe('make test-e2e on a cluster that it must not harm', () => {
     eventually('no object is left', async () => (await suite.state()).names.length === length);
 
   const untilAnnotated = (key: string) =>
-    eventually(`a node has ${key}`, { withinMs: 120_000, everyMs: 20 }, async () =>
+    eventually(`a node has ${key}`, { everyMs: 20 }, async () =>
       JSON.stringify(await suite.api.get(NODES)).includes(`"${key}":`),
     );
 
