@@ -10,23 +10,45 @@ export const CONDA_KUBERNETES = '1.34.3';
 /** A download that takes longer has lost most of its advantage over the build. */
 const MAX_DOWNLOAD_MS = 180_000;
 
-/** The package of each tool. `tools/prefetch.sh` leaves out their Go modules. */
-export const condaPackages: ReadonlyMap<string, string> = new Map([
-  ['kube-apiserver', `kubernetes-server=${CONDA_KUBERNETES}`],
-  ['kubectl', `kubernetes-client=${CONDA_KUBERNETES}`],
-  ['helm', 'kubernetes-helm=3.19.0'],
-]);
+/** A program in a package. The packages of one folder are downloaded together. */
+interface Download {
+  readonly folder: string;
+  readonly package: string;
+  readonly program: string;
+}
 
-const installation = (): Installation => ({
-  folder: join(toolCache(), `conda-${CONDA_KUBERNETES}`),
-  packages: [...condaPackages.values()],
+const usual = (program: string, name: string): Download => ({
+  folder: `conda-${CONDA_KUBERNETES}`,
+  package: name,
+  program,
 });
 
-const pathOf = (name: string): string => join(installation().folder, 'bin', name);
+/** By the name of the tool. `tools/prefetch.sh` leaves out their Go modules. */
+const downloads: ReadonlyMap<string, Download> = new Map([
+  ['kube-apiserver', usual('kube-apiserver', `kubernetes-server=${CONDA_KUBERNETES}`)],
+  ['kubectl', usual('kubectl', `kubernetes-client=${CONDA_KUBERNETES}`)],
+  ['helm', usual('helm', 'kubernetes-helm=3.19.0')],
+  // One folder cannot hold two versions of a package.
+  ['helm4', { folder: 'conda-helm4', package: 'kubernetes-helm=4.2.0', program: 'helm' }],
+]);
+
+export const isOnCondaForge = (name: string): boolean => downloads.has(name);
+
+const downloadsIn = (folder: string): Download[] =>
+  [...downloads.values()].filter((download) => download.folder === folder);
+
+const installationOf = (folder: string): Installation => ({
+  folder: join(toolCache(), folder),
+  packages: downloadsIn(folder).map((download) => download.package),
+});
+
+const pathOf = ({ folder, program }: Download): string => join(toolCache(), folder, 'bin', program);
 
 /** The path of a tool, or undefined if it has not been downloaded. */
-export const downloadedPath = (name: string): string | undefined =>
-  condaPackages.has(name) && isComplete(installation()) ? pathOf(name) : undefined;
+export function downloadedPath(name: string): string | undefined {
+  const download = downloads.get(name);
+  return download && isComplete(installationOf(download.folder)) ? pathOf(download) : undefined;
+}
 
 export const micromambaArgs = ({ folder, packages }: Installation): string[] => [
   'create',
@@ -38,24 +60,29 @@ export const micromambaArgs = ({ folder, packages }: Installation): string[] => 
   ...packages,
 ];
 
-/** Downloads all packages. A failure is only reported, because Go can still build the tools. */
+/** Downloads the named tools. A failure is only reported, because Go can still build them. */
 export async function tryDownload(
+  names: readonly string[],
   progress: Progress,
   withinMs: number = MAX_DOWNLOAD_MS,
 ): Promise<void> {
-  const install = async (): Promise<void> => {
-    // The programs are linked statically, so they need none of their packages' dependencies.
-    await micromamba([...micromambaArgs(installation()), '--no-deps'], withinMs);
-    for (const name of condaPackages.keys()) {
-      const version = await reportedVersion(name, pathOf(name));
-      if (version === undefined) throw new Error(`its ${name} does not run on this machine`);
+  for (const folder of new Set(names.flatMap((name) => downloads.get(name)?.folder ?? []))) {
+    try {
+      await installOnce(installationOf(folder), () => install(folder, withinMs), progress);
+    } catch (error) {
+      const why = error instanceof Error ? error.message : String(error);
+      progress(`the download from conda-forge failed, so Go builds the tools: ${why}`);
     }
-  };
-  try {
-    await installOnce(installation(), install, progress);
-  } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    progress(`the download from conda-forge failed, so Go builds the tools: ${why}`);
+  }
+}
+
+async function install(folder: string, withinMs: number): Promise<void> {
+  // The programs are linked statically, so they need none of their packages' dependencies.
+  await micromamba([...micromambaArgs(installationOf(folder)), '--no-deps'], withinMs);
+  for (const download of downloadsIn(folder)) {
+    const version = await reportedVersion(download.program, pathOf(download));
+    if (version === undefined)
+      throw new Error(`its ${download.program} does not run on this machine`);
   }
 }
 

@@ -115,7 +115,7 @@ export async function helm3(): Promise<Helm> {
   return new Helm('Helm 3', (await findTools(['helm'])).get('helm') ?? '');
 }
 
-/** Helm 3, and Helm 4 where it has been built (`make tools`). */
+/** Helm 3, and Helm 4 where it has been downloaded or built. */
 export async function helms(): Promise<readonly Helm[]> {
   const four = toolAtHand('helm4');
   return [await helm3(), ...(four === undefined ? [] : [new Helm('Helm 4', four)])];

@@ -3,7 +3,7 @@ import { accessSync, constants, mkdirSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { build, type BuildOptions, type Progress } from './build.ts';
 import { toolCache } from './cache.ts';
-import { condaPackages, downloadedPath, tryDownload } from './conda.ts';
+import { downloadedPath, isOnCondaForge, tryDownload } from './conda.ts';
 import { isInstalled, type ToolSource, toolSources, versionOf } from './go-module.ts';
 import { withLock } from './lock.ts';
 
@@ -18,13 +18,13 @@ export function usePinnedTools(): void {
   process.env['PINNED'] = '1';
 }
 
-const isPinned = (): boolean => process.env['PINNED'] === '1';
+export const isPinned = (): boolean => process.env['PINNED'] === '1';
 
 /** The tools that are useful with the programs that `exists` reports. */
 export function toolsOfUse(exists: (path: string) => boolean = isInstalled): string[] {
-  const ofUse = ({ beside, onRequest }: ToolSource): boolean =>
-    (onRequest !== true || process.env['CI'] !== undefined) &&
-    (beside === undefined || exists(beside));
+  const ofUse = (tool: ToolSource): boolean =>
+    (tool.onRequest !== true || process.env['CI'] !== undefined || isDownloadable(tool)) &&
+    (tool.beside === undefined || exists(tool.beside));
   return toolSources.filter(ofUse).map((tool) => tool.name);
 }
 
@@ -42,7 +42,8 @@ export async function findTools(
 ): Promise<Tools> {
   const found = new Map(names.map((name) => [name, toolAtHand(name) ?? '']));
   const missing = names.filter((name) => found.get(name) === '').map(sourceOf);
-  const download = missing.some(isDownloadable) ? tryDownload(progress) : undefined;
+  const downloadable = missing.filter(isDownloadable).map((tool) => tool.name);
+  const download = tryDownload(downloadable, progress);
   const chains = [...Map.groupBy(missing, ({ module, after }) => after ?? module).values()];
   const makeAll = async (chain: readonly ToolSource[], yields: boolean): Promise<void> => {
     for (const tool of chain) {
@@ -50,7 +51,7 @@ export async function findTools(
       found.set(tool.name, toolAtHand(tool.name) ?? (await make(tool, progress, yields)));
     }
   };
-  const hasLongBuild = download === undefined;
+  const hasLongBuild = downloadable.length === 0;
   await Promise.all(chains.map((chain, index) => makeAll(chain, hasLongBuild && index > 0)));
   return found;
 }
@@ -60,7 +61,7 @@ export const missingTools = (names: readonly string[]): ToolSource[] =>
 
 /** Whether `findTools` tries conda-forge before it builds the tool. */
 export function isDownloadable({ name }: ToolSource): boolean {
-  if (isPinned() || !condaPackages.has(name)) return false;
+  if (isPinned() || !isOnCondaForge(name)) return false;
   const folders = (process.env['PATH'] ?? '').split(delimiter);
   return folders.some((folder) => isExecutable(join(folder, 'micromamba')));
 }

@@ -8,6 +8,7 @@ const versionArgs: Readonly<Record<string, readonly string[]>> = {
   etcd: ['--version'],
   'nats-server': ['--version'],
   helm: ['version', '--short'],
+  helm4: ['version', '--short'],
   kubectl: ['version', '--client'],
 };
 

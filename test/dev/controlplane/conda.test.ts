@@ -60,6 +60,12 @@ describe('the servers on a new machine', () => {
     assert.deepEqual(prefetched(), []);
   });
 
+  it('include Helm 4, in a folder of its own', async () => {
+    const tools = await findTools(['helm', 'helm4'], progress);
+    assert.match(await versionsLine(tools), /helm 1.0.0, helm4 1.0.0$/);
+    assert.notEqual(tools.get('helm'), tools.get('helm4'));
+  });
+
   it('are built without micromamba', async () => {
     rmSync(join(folder, 'micromamba'));
     assert.deepEqual(prefetched(), serverTools);
@@ -88,7 +94,7 @@ describe('the servers on a new machine', () => {
 
   it('do not wait for a micromamba that hangs', async () => {
     script('micromamba', `${micromamba}; trap '' TERM; exec sleep 100`);
-    await tryDownload(progress, 200);
+    await tryDownload(['helm'], progress, 200);
     assert.match(printed, /so Go builds the tools: micromamba did not end within 0.2 s/);
     assert.equal(downloadedPath('helm'), undefined);
   });
