@@ -8,6 +8,6 @@ schema: olm.channel
 package: sluice
 name: alpha
 entries:
-  - name: sluice.v0.16.0
-    replaces: sluice.v0.15.0
-    skipRange: <0.16.0
+  - name: sluice.v0.17.0
+    replaces: sluice.v0.16.0
+    skipRange: <0.17.0

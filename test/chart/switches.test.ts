@@ -18,7 +18,7 @@ const shadow: Values = { 'config.SLUICE_MODE': 'shadow' };
 const machines: Values = { 'config.SLUICE_MACHINE_API': 'openshift' };
 const policies = ['mark', 'status', 'spec', 'publisher', 'advertisements'];
 
-/** install-commands.weekly.test.ts has another namespace of frr-k8s. */
+/** install-commands.test.ts has another namespace of frr-k8s. */
 const switches: readonly Values[] = [
   { 'publisherPolicy.enabled': false },
   Object.fromEntries(policies.map((name) => [`${name}Policy.enabled`, false])),

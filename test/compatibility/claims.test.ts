@@ -1,4 +1,4 @@
 /** The claims of the last release. */
 import { describeClaimsOf } from './released-claims.ts';
 
-describeClaimsOf({ commit: '4c75e0b', version: '0.15.0', hasRecords: true });
+describeClaimsOf({ commit: 'd9be7d3', version: '0.16.0', hasRecords: true });

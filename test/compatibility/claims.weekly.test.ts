@@ -13,3 +13,4 @@ describeClaimsOf({ commit: '9b9efd9', version: '0.11.0', hasRecords: true });
 describeClaimsOf({ commit: '7e31c54', version: '0.12.0', hasRecords: true });
 describeClaimsOf({ commit: '7a0b666', version: '0.13.0', hasRecords: true });
 describeClaimsOf({ commit: 'd2fe2ed', version: '0.14.0', hasRecords: true });
+describeClaimsOf({ commit: '4c75e0b', version: '0.15.0', hasRecords: true });

@@ -26,6 +26,7 @@ const upgrades = [
   ['7a0b666', '--reset-then-reuse-values'],
   ['d2fe2ed', '--reset-then-reuse-values'],
   ['4c75e0b', '--reset-then-reuse-values'],
+  ['d9be7d3', '--reset-then-reuse-values'],
 ] as const;
 
 const eventsOf = async (cluster: Cluster): Promise<string[]> =>

@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/managed-by: olm
     app.kubernetes.io/name: sluice
     app.kubernetes.io/part-of: sluice
-    app.kubernetes.io/version: 0.16.0
+    app.kubernetes.io/version: 0.17.0
     sluice.dev/metrics: "true"
 spec:
   clusterIP: None

@@ -35,7 +35,7 @@ describeRealBgp('a node with the config of the BGP guide', (ground) => {
     await eventually('one is left', () => !hops().includes(dying.address));
     console.log(`    the route stayed for ${Math.round(performance.now() - diedMs)} ms`);
     assert.equal(hops().length, 1);
-    const shown = await box.shell(`vtysh -c 'show bgp neighbors ${dying.address} json'`);
+    const shown = await box.run('files', 'vtysh', '-c', `show bgp neighbors ${dying.address} json`);
     const session = JSON.parse(shown)[dying.address];
     assert.match(session.lastResetDueTo, /BFD/);
     // Without a hold time of its own, FRR 10.4 keeps the route for 31 s after BFD has failed.
