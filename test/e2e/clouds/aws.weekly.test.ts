@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { aws } from '../../servers/clouds/emulated.ts';
 import { addressOf, CloudSite } from '../../servers/clouds/site.ts';
 import { TIMEOUT_MS } from '../../seeds.ts';
-import { MINUTE, untilTheEnd, upTo, withoutLogin } from './any-cloud.ts';
+import { untilTheEnd, upTo, withoutLogin } from './any-cloud.ts';
 
 describe('on AWS, Sluice', function () {
   this.timeout(TIMEOUT_MS * 1.5);
