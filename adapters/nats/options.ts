@@ -32,11 +32,16 @@ export interface LogOptions {
   readonly needsTrust?: boolean;
   /** Opens the stream of each connection, instead of a TCP connection to one of the servers. */
   readonly dial?: () => Promise<Duplex>;
+  /**
+   * For a client whose link may be slow: how long each step of a handshake may take. Such a client
+   * also bears a longer silence later, if its handshake was slow.
+   */
+  readonly stepMs?: number;
   /** Called with the reason of each attempt that failed; another one follows. */
   readonly onFailure?: (reason: string) => void;
   /** Called with the reason for each message of the log that is ignored. */
   readonly onIgnored?: (why: string) => void;
-  /** Ends the attempts. */
+  /** Ends the attempts. One that has begun goes on while the server answers. */
   readonly signal?: AbortSignal;
 }
 
@@ -53,18 +58,18 @@ export interface Tls {
 }
 
 /**
- * By default, the client would give up after ten attempts, and wait 20 s for a connection whose
- * packets were lost.
+ * By default, the client would give up after ten attempts. Its timeout covers a whole attempt, so it
+ * is only the last resort: the limit for each step ends an attempt whose packets are lost.
  */
 export const patience = {
   maxReconnectAttempts: -1,
   reconnectTimeWait: 500,
   reconnectJitter: 200,
-  timeout: 3_000,
+  timeout: 60_000,
 } as const;
 
-/** How long a connection may take over a forwarded port, behind an API server that is far away. */
-export const FORWARDED_MS: number = 5_000;
+/** How long a server may take for its greeting, and then for TLS. */
+export const MAX_STEP_MS: number = 3_000;
 
 /**
  * Each login has its own prefix, so that the server's permissions keep others from reading answers.

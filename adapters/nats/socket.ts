@@ -58,7 +58,16 @@ export const silences = {
   withLease: { quietMs: 1_100, pings: 3 },
 } as const;
 
-export type Silence = (typeof silences)[keyof typeof silences];
+export interface Silence {
+  readonly quietMs: number;
+  readonly pings: number;
+}
+
+/** Adds the time of two round trips, so that the answer to a ping can arrive. */
+export const overSlowLink = ({ quietMs, pings }: Silence, roundTripMs: number): Silence => ({
+  quietMs,
+  pings: pings + Math.floor((2 * roundTripMs) / PING_MS),
+});
 
 /**
  * Any data counts as an answer, because on a slow link the answer to a ping waits behind it. Pings
