@@ -17,7 +17,10 @@ describe('the plans of the runner', () => {
 
   it('run each file once each week', () => {
     assert.deepEqual(pathsOf('test-weekly'), all);
-    assert.match(readFileSync('.github/workflows/weekly.yaml', 'utf8'), /run: make test-weekly$/m);
+    assert.match(
+      readFileSync('.github/workflows/all-tests.yaml', 'utf8'),
+      /run: make test-weekly$/m,
+    );
   });
 
   it('run each file once in CI, unless its name says weekly', () => {
