@@ -58,8 +58,8 @@ export interface Tls {
 }
 
 /**
- * By default, the client would give up after ten attempts. Its timeout covers a whole attempt, so it
- * is only the last resort: the limit for each step ends an attempt whose packets are lost.
+ * By default, the client would give up after ten attempts. Its timeout covers a whole attempt, so
+ * it is only the last resort: the limit for each step ends an attempt whose packets are lost.
  */
 export const patience = {
   maxReconnectAttempts: -1,
