@@ -16,7 +16,7 @@ type Target = Kind & { readonly name?: string };
 
 type Right = readonly [component: string, verb: string, kind: Target, subresource?: string];
 
-const NO_NAT_SOURCES: Kind = { ...kinds.NoNatSource, plural: kinds.FRRConfiguration.plural };
+const NO_NAT_COPIES: Kind = { ...kinds.NoNatCopy, plural: kinds.FRRConfiguration.plural };
 const NO_NAT_ADVERTISEMENTS: Target = { ...kinds.RouteAdvertisements, name: NO_NAT_SHARED };
 
 const egressWatches: readonly Right[] = [
@@ -30,7 +30,7 @@ const bgpWatches: readonly Right[] = [
   ['watcher', 'watch', kinds.BGPRouting],
   ['watcher', 'watch', kinds.BGPSessionState],
   ['watcher', 'watch', kinds.FRRNodeState],
-  ['watcher', 'watch', NO_NAT_SOURCES],
+  ['watcher', 'watch', NO_NAT_COPIES],
   // Without these, the watcher would miss bgp-cloud-connector.
   ['watcher', 'watch', kindOf('apps/v1', 'deployments', '')],
   ['watcher', 'create', kindOf('authorization.k8s.io/v1', 'subjectaccessreviews', '')],
@@ -59,7 +59,7 @@ const writeRights: Readonly<Record<Written, readonly Right[]>> = {
     ['publisher', 'patch', kinds.BGPRouting, 'status'],
     ['publisher', 'create', kinds.ClusterUserDefinedNetwork],
     ['publisher', 'create', kinds.FRRConfiguration],
-    ['publisher', 'create', NO_NAT_SOURCES],
+    ['publisher', 'create', NO_NAT_COPIES],
     ['publisher', 'patch', NO_NAT_ADVERTISEMENTS],
   ],
 };
@@ -117,7 +117,7 @@ export async function rightsFinding(
     .map(([component, verb, kind, subresource]) => {
       const what = subresource ? `${kind.plural}/${subresource}` : kind.plural;
       const which = kind.name === undefined ? '' : ` ${kind.name}`;
-      const where = kind === NO_NAT_SOURCES ? ` in ${kind.namespace}` : '';
+      const where = kind === NO_NAT_COPIES ? ` in ${kind.namespace}` : '';
       return `the ${component} may not ${verb} ${what}${which}${where}`;
     });
   const remedy = isOfOlm(release)

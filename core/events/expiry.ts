@@ -25,7 +25,7 @@ export function expiredOf(latest: readonly StoredEvent[], untilMs: number): read
     stored.atMs > untilMs ||
     ends.get(stored.stream) === stored ||
     serialOf(stored.event) === lastSerial ||
-    !(isDeletion(stored.event) || leftovers.has(stored.event.kind));
+    !(isDeletion(stored.event) || isLeftover(stored.event));
   const gone = new Set(latest.filter(({ event }) => isDeletion(event)).map(objectOf));
   for (const stored of latest) if (isNeeded(stored)) gone.delete(objectOf(stored));
   return latest
@@ -49,6 +49,12 @@ function objectOf({ event }: StoredEvent): string {
 function isDeletion(event: Event): boolean {
   if (event.kind === 'PeerChanged') return event.change === 'delete' && event.result === 'done';
   return event.kind.endsWith('Deleted') || event.kind.endsWith('Forgotten');
+}
+
+/** Each node that has ever existed has had a copy against NAT. */
+function isLeftover(event: Event): boolean {
+  if (!('object' in event) || event.object !== 'NoNatCopy') return leftovers.has(event.kind);
+  return event.kind !== 'ObjectDecided' || event.desired === 'absent';
 }
 
 /** These mean nothing without their object. Any other event keeps all subjects of its object. */

@@ -156,7 +156,7 @@ describe('RouteAdvertisements with the rights of the chart', function () {
       bgp
         .names('routeadvertisements')
         .filter((name) => !foreign.some((one) => one.metadata.name === name)),
-      ['bgp-cc-route-advertisements', adoptedReference, 'cudn-bgp-no-nat'].sort(),
+      ['bgp-cc-route-advertisements', adoptedReference, 'cudn-bgp-no-nat-own'].sort(),
     );
 
     await Promise.all(['prod', 'blue'].map((name) => remove('bgproutings', name)));

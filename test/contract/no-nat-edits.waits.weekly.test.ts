@@ -44,12 +44,12 @@ async function natDuringEdit(bgp: object, text: string) {
 describe(`pods beside ${whichManager}`, function () {
   this.timeout(TIMEOUT_MS + ROLLOUT_MS);
 
-  it('keep their address through a new hold time, and after a new local ASN', async () => {
+  it('keep their address through a new hold time, and through a new local ASN', async () => {
     // Both mostly wait, so they run side by side.
     const [holdTime, asn] = await Promise.all([
       natDuringEdit({ holdTime: '12s' }, '"12s"'),
       natDuringEdit({ localASN: 65_002 }, '65002'),
     ]);
-    assert.deepEqual([holdTime, asn.includes('c1')], [[], false]);
+    assert.deepEqual([holdTime, asn], [[], []]);
   });
 });

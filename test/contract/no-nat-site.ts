@@ -1,5 +1,9 @@
 /** Sluice beside the cluster manager, judged by the rule with which each node chooses NAT. */
-import { type BgpSystem, openBgpSystem } from '../../dev/cluster/bgp-system.ts';
+import {
+  type BgpSystem,
+  type BgpSystemOptions,
+  openBgpSystem,
+} from '../../dev/cluster/bgp-system.ts';
 import { nodes } from '../../dev/cluster/objects.ts';
 import { type KubeObject, Watched } from '../../dev/cluster/watched.ts';
 import { findTools } from '../../dev/controlplane/tools.ts';
@@ -25,8 +29,8 @@ export class NoNatSite {
   #webhook: Webhook | undefined;
 
   /** Beside the real cluster manager, the webhook of frr-k8s is the real one too. */
-  static async open(): Promise<NoNatSite> {
-    const site = new NoNatSite(await openBgpSystem({ ovnk: openRoutingController }));
+  static async open(options: BgpSystemOptions = {}): Promise<NoNatSite> {
+    const site = new NoNatSite(await openBgpSystem({ ...options, ovnk: openRoutingController }));
     try {
       await Promise.all([site.configs.start(), site.#nodes.start()]);
       if (OVNKUBE !== '') await site.#useRealWebhook();
@@ -52,7 +56,7 @@ export class NoNatSite {
   }
 
   /** A node that is no router. */
-  async addNode(name: string, labels: object = {}): Promise<void> {
+  async addNode(name: string, labels: object = {}, status: object = {}): Promise<void> {
     await this.system.api.apply({
       apiVersion: 'v1',
       kind: 'Node',
@@ -61,12 +65,16 @@ export class NoNatSite {
         labels: { 'kubernetes.io/hostname': name, ...labels },
         annotations: routerAnnotations('127.65.1.1'),
       },
-      status: { conditions: [{ type: 'Ready', status: 'True' }] },
+      status: { conditions: [{ type: 'Ready', status: 'True' }], ...status },
     });
     await eventually(`${name} is seen`, () => this.#nodes.objects.has(name));
   }
 
-  /** The nodes on which the pods of a routing's network have NAT. */
+  nodeNames(): readonly string[] {
+    return [...this.#nodes.objects.keys()].toSorted();
+  }
+
+  /** The nodes on which the pods of a network have NAT. Its object is `cluster-udn-NETWORK`. */
   nat(network: string): readonly string[] {
     const { system } = this;
     const world = {
@@ -76,6 +84,13 @@ export class NoNatSite {
       release: this.#release,
     };
     return nodesWithNat(world, system.get('clusteruserdefinednetworks', `cluster-udn-${network}`));
+  }
+
+  /** The names of the FRRConfigurations that FRR does not load. */
+  inKubePublic(): readonly string[] {
+    return [...this.configs.objects.values()]
+      .filter(({ metadata }) => metadata.namespace === 'kube-public')
+      .map(({ metadata }) => metadata.name);
   }
 
   /** The nodes with a copy that FRR loads, and whose spec has this text. */
@@ -97,13 +112,15 @@ export class NoNatSite {
     );
   }
 
-  /** The nodes that had NAT after any write of an FRRConfiguration during the step. */
+  /** The nodes that had NAT after any write of an object for routes during the step. */
   async natDuring(network: string, step: () => Promise<unknown>): Promise<readonly string[]> {
     const seen = new Set<string>();
     let isOver = false;
-    this.configs.onChange(() => {
+    const look = (): void => {
       if (!isOver) for (const node of this.nat(network)) seen.add(node);
-    });
+    };
+    this.configs.onChange(look);
+    this.system.watched.get('routeadvertisements')?.onChange(look);
     await step().finally(() => (isOver = true));
     return [...seen].toSorted();
   }

@@ -1,4 +1,6 @@
 /** The objects of OVN-Kubernetes that its double reads and writes. */
+import { hash } from 'node:crypto';
+import { toBase32 } from '@exodus/bytes/base32.js';
 import { PRIMARY_IFADDR } from '../../../core/annotations.ts';
 import type { KubeObject } from '../../cluster/watched.ts';
 import type { Labels, NodeSelector } from '../frrk8s/objects.ts';
@@ -12,6 +14,12 @@ export const PROTECTION = 'k8s.ovn.org/user-defined-network-protection';
 export const PRIMARY_LABEL = 'k8s.ovn.org/primary-user-defined-network';
 /** Label and annotation of the FRRConfigurations that OVN-Kubernetes makes. */
 export const ADVERTISED_BY = 'k8s.ovn.org/route-advertisements';
+/** From 1.5 on, a node watches only the FRRConfigurations that have its value in this label. */
+export const COPY_NODE: string = 'k8s.ovn.org/route-advertisements-node';
+
+/** A name that is too long for a label is replaced by its hash. */
+export const nodeLabelOf = (node: string): string =>
+  node.length < 64 ? node : `node_${toBase32(hash('sha256', node, 'buffer'), { padding: false })}`;
 export const GENERATED = 'ovnk-generated-';
 
 export interface Meta {

@@ -7,6 +7,7 @@ import type { AwsScope, BgpConfig } from '../../../core/events/bgp.ts';
 import { traitsOf } from '../../../core/events/clouds.ts';
 import type { Node } from '../../../core/events/fact.ts';
 import { byName } from '../../../core/names.ts';
+import { asksForForwarding } from '../../../core/routing/forwarding.ts';
 import type { State } from '../state.ts';
 import { instanceOf } from './instances.ts';
 import type { Region } from './region.ts';
@@ -151,10 +152,7 @@ const hasLabels = ({ labels }: Node, wanted: Labels): boolean =>
 
 /** Whether Sluice manages the source/destination check of the node. */
 export const isScoped = (node: Node, config: BgpConfig, scope: AwsScope): boolean =>
-  scope.sourceDestCheckScope === 'AllNodes' ||
-  isRouter(node, config) ||
-  (scope.forwardingNodeSelector !== undefined &&
-    hasLabels(node, scope.forwardingNodeSelector.matchLabels));
+  asksForForwarding(config, scope, node.labels);
 
 /**
  * The checks that aws-sync has turned off, and those that it has failed to turn on again. A check

@@ -6,11 +6,11 @@ import { TYPE } from '../networks/no-nat.ts';
 import { type ConditionResult, failed, inProgress, type PendingTimes } from '../state/condition.ts';
 import type { Coverage, State } from '../state/state.ts';
 
-/** A routing that was Ready stays so for this long. A router that changes its ASN needs less. */
+/** A routing that was Ready stays so for this long. The copy of a new node needs less. */
 const DEBOUNCE_MS = 10_000;
-/** OVN-Kubernetes repeats a failed write of a copy many times in this time. */
+/** A router that changes its neighbors needs less. */
 const MAX_FAULT_MS = 60_000;
-/** It writes the copies of 500 nodes one after another. */
+/** The webhook of frr-k8s takes its time for the copies of 500 nodes. */
 const MAX_PASS_MS = 300_000;
 
 interface Routed {

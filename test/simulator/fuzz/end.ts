@@ -1,6 +1,4 @@
 /** The final state as lines to compare: the reports on each object, and what was created. */
-import { NO_NAT } from '../../../core/annotations.ts';
-import { listOf, property } from '../../../core/json.ts';
 import {
   ADVERTISEMENTS,
   CONFIGS,
@@ -69,16 +67,10 @@ function egressIPLines(state: Simulation, name: string): readonly string[] {
   return [`${placed.length} placed`, ...words.toSorted()];
 }
 
-/** These values select nothing. They only raise the generation after a change (ADR 86). */
-function withoutVersions(this: unknown, key: string, value: unknown): unknown {
-  if (key !== 'values' || property(this, 'key') !== NO_NAT) return value;
-  return listOf(value).filter((one) => !/\.\d+$/.test(String(one)));
-}
-
 const madeLines = (state: Simulation): readonly string[] =>
   [FRR_CONFIGURATIONS, CUDNS, ADVERTISEMENTS]
     .flatMap((kind) => assignedNodesOf(state, kind))
-    .map((one) => `${one.metadata.name} ${JSON.stringify(specOf(one), withoutVersions)}`);
+    .map((one) => `${one.metadata.name} ${JSON.stringify(specOf(one))}`);
 
 /** The differences between two final states. */
 export function differences(

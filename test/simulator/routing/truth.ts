@@ -46,7 +46,7 @@ export const cudnOf = ({ server }: Simulation, network: string): KubeObject | un
   server.get(CUDNS, `cluster-udn-${network}`);
 
 /** Of these the services write objects of their own, and no others. */
-export const ownKinds = [FRR_CONFIGURATIONS, kinds.NoNatSource.collection, CUDNS, ADVERTISEMENTS];
+export const ownKinds = [FRR_CONFIGURATIONS, kinds.NoNatCopy.collection, CUDNS, ADVERTISEMENTS];
 
 export const routersOf = ({ server }: Simulation): readonly KubeObject[] =>
   server.list(NODES).filter((node) => metaOf(node).labels?.bgp_router === 'true');

@@ -59,7 +59,10 @@ function problemsOf(
 ): readonly WriteProblem[] {
   const types = new Set(current?.conditions.map(({ type }) => type));
   const shared = isRoutingTopic(kind) ? problemsIn(objects, EVERY_ROUTING) : [];
-  return [...problemsIn(objects, title), ...shared.filter(({ condition }) => types.has(condition))];
+  // A Ready routing may name nodes with NAT too, but it lacks no copy.
+  const isConcerned = ({ object, condition }: WriteProblem): boolean =>
+    types.has(condition) && (object !== 'NoNatCopy' || current?.phase !== 'Ready');
+  return [...problemsIn(objects, title), ...shared.filter(isConcerned)];
 }
 
 function problemsIn(objects: BgpObjects, owner: string): readonly WriteProblem[] {

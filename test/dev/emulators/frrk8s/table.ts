@@ -252,6 +252,19 @@ const twoObjects: readonly Case[] = [
     spec([neighbor], { asn: 65002 }),
     denied('different asns (65001 != 65002) specified for same vrf: '),
   ),
+  // The copies against NAT rest on these two cases (ADR 86).
+  beside(
+    'another ASN in the VRF with the name default',
+    spec([neighbor]),
+    spec([{ interface: 'absent', asn: 65535 }], { asn: 65535, vrf: 'default' }),
+    admitted,
+  ),
+  beside(
+    'two ASNs in the VRF with the name default',
+    spec([], { vrf: 'default' }),
+    spec([], { asn: 65535, vrf: 'default' }),
+    denied('different asns (65001 != 65535) specified for same vrf: default'),
+  ),
   beside(
     'another router ID',
     spec([neighbor], { id: '10.0.0.1' }),

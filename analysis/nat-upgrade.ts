@@ -1,0 +1,41 @@
+/** Whether routed pods keep their address through an upgrade of OVN-Kubernetes. */
+import { NO_NAT } from '../core/annotations.ts';
+import { configTopic } from '../core/events/apis.ts';
+import { selectedNetworks, shapeOf } from '../core/routing/networks.ts';
+import { isOurs } from '../core/routing/ownership.ts';
+import { isPerNodeRelease } from '../core/routing/release.ts';
+import { list } from '../core/sentences.ts';
+import { nodesWithoutCopy } from '../services/bgp/networks/nat.ts';
+import { needsCopies } from '../services/bgp/networks/no-nat.ts';
+import { type Finding, ok, warning } from './check.ts';
+import type { Snapshot } from './snapshot.ts';
+
+const CHECK: string = 'platform upgrade';
+const STEPS: string = 'docs/install/upgrade.md#upgrade-ovn-kubernetes';
+
+export function natUpgradeFindings({ bgp: state }: Snapshot): readonly Finding[] {
+  const { config } = state;
+  const own = state.objectsOf('RouteAdvertisements').filter((one) => isOurs(state, one));
+  const reported = own.filter(({ conditions }) => conditions.length > 0);
+  const all = state.objectsOf('ClusterUserDefinedNetwork');
+  const networks = selectedNetworks(all, reported).filter(needsCopies);
+  if (config === undefined || networks.length === 0 || isPerNodeRelease(state)) return [];
+  const harm = 'an upgrade of OVN-Kubernetes can reset the connections of routed pods';
+  if (config.annotations[NO_NAT] !== 'true') {
+    const command = `kubectl annotate ${configTopic(config)} ${config.name} ${NO_NAT}=true`;
+    const advice = `before it, read ${STEPS} and run: ${command}`;
+    return [warning(CHECK, harm, advice)];
+  }
+  const lacking = networks.flatMap((object) =>
+    nodesWithoutCopy(state, { object, ...shapeOf(object) }),
+  );
+  if (lacking.length === 0) return [ok(CHECK, 'each node has the object that keeps NAT off')];
+  const detail = `${harm} on ${list([...new Set(lacking)].toSorted())}`;
+  return [
+    warning(
+      CHECK,
+      detail,
+      'wait until their objects are written; if that lasts, run: sluice status',
+    ),
+  ];
+}
