@@ -18,24 +18,16 @@ export function natUpgradeFindings({ bgp: state }: Snapshot): readonly Finding[]
   const own = state.objectsOf('RouteAdvertisements').filter((one) => isOurs(state, one));
   const reported = own.filter(({ conditions }) => conditions.length > 0);
   const all = state.objectsOf('ClusterUserDefinedNetwork');
-  const networks = selectedNetworks(all, reported).filter(needsCopies);
+  const routed = selectedNetworks(all, reported).filter(needsCopies);
+  const networks = routed.map((object) => ({ object, ...shapeOf(object) }));
   if (config === undefined || networks.length === 0 || isPerNodeRelease(state)) return [];
   const harm = 'an upgrade of OVN-Kubernetes can reset the connections of routed pods';
   if (config.annotations[NO_NAT] !== 'true') {
     const command = `kubectl annotate ${configTopic(config)} ${config.name} ${NO_NAT}=true`;
-    const advice = `before it, read ${STEPS} and run: ${command}`;
-    return [warning(CHECK, harm, advice)];
+    return [warning(CHECK, harm, `before it, read ${STEPS} and run: ${command}`)];
   }
-  const lacking = networks.flatMap((object) =>
-    nodesWithoutCopy(state, { object, ...shapeOf(object) }),
-  );
+  const lacking = networks.flatMap((network) => nodesWithoutCopy(state, network));
   if (lacking.length === 0) return [ok(CHECK, 'each node has the object that keeps NAT off')];
   const detail = `${harm} on ${list([...new Set(lacking)].toSorted())}`;
-  return [
-    warning(
-      CHECK,
-      detail,
-      'wait until their objects are written; if that lasts, run: sluice status',
-    ),
-  ];
+  return [warning(CHECK, detail, 'wait for their objects; if that lasts, run: sluice status')];
 }

@@ -1,4 +1,4 @@
-/** The workflows of GitHub test all before a release, and otherwise need nothing that a fork lacks. */
+/** The workflows of GitHub test all before a release, and otherwise run in any fork. */
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { parseYaml } from '../adapters/yaml.ts';

@@ -6,8 +6,7 @@ import { matches } from './node-choice.ts';
 /** Whether the config has forwarding turned on for a node with these labels. */
 export function asksForForwarding(config: BgpConfig, scope: AwsScope, labels: Labels): boolean {
   if (scope.sourceDestCheckScope === 'AllNodes') return true;
-  const selectors = [config.routerNodeSelector, scope.forwardingNodeSelector?.matchLabels];
-  return selectors.some(
-    (matchLabels) => matchLabels && matches({ matchLabels, hosts: [] }, '', labels),
-  );
+  const selects = (matchLabels?: Labels): boolean =>
+    matchLabels !== undefined && matches({ matchLabels, hosts: [] }, '', labels);
+  return selects(config.routerNodeSelector) || selects(scope.forwardingNodeSelector?.matchLabels);
 }

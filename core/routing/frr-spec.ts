@@ -28,6 +28,7 @@ export interface FrrRouter {
   readonly asn: number;
   readonly id: string;
   readonly vrf: string;
+  readonly prefixes: readonly string[];
   /** The VRFs whose routes it imports. */
   readonly imports: readonly string[];
   readonly neighbors: readonly FrrNeighbor[];
@@ -81,6 +82,7 @@ function readRouter(router: unknown): FrrRouter {
     asn,
     id: textOf(property(router, 'id')),
     vrf: textOf(property(router, 'vrf')),
+    prefixes: listOf(property(router, 'prefixes')).map(textOf),
     imports: listOf(property(router, 'imports')).map((entry) => textOf(property(entry, 'vrf'))),
     neighbors: neighbors.map((neighbor) => readNeighbor(neighbor, asn)),
   };

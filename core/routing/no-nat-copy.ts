@@ -11,12 +11,12 @@ import {
   ROUTE_ADVERTISEMENTS,
 } from '../annotations.ts';
 import type { ManagedObject } from '../events/bgp.ts';
-import { canonicalJson, listOf, parseJson, property } from '../json.ts';
+import { canonicalJson, parseJson } from '../json.ts';
+import { type FrrSpec, readFrrSpec } from './frr-spec.ts';
 import { GENERATED } from './managed-object.ts';
 
 /** To a node this is the default VRF. The webhook of frr-k8s takes it for another one. */
 export const NO_NAT_VRF: string = 'default';
-
 const RESERVED_ASN: number = 65_535;
 const MAX_LABEL_LENGTH: number = 63;
 
@@ -26,48 +26,41 @@ const nodeLabelOf = (node: string): string =>
     ? node
     : `node_${toBase32(hash('sha256', node, 'buffer'), { padding: false })}`;
 
+/** A Node without a machine has no hostname yet, and the selector must still be valid. */
+const hostOf = (node: string, labels: Labels): string => labels[HOSTNAME] ?? nodeLabelOf(node);
+
 export const copyNameOf = (advertisements: string, node: string): string =>
   `${GENERATED}${advertisements}.${nodeLabelOf(node).toLowerCase().replace('_', '-')}`;
 
-export const copyLabelsOf = (advertisements: string, node: string): Labels => ({
-  [MANAGED_BY]: NO_NAT_MANAGER,
-  [NO_NAT]: 'copy',
-  [ROUTE_ADVERTISEMENTS]: advertisements,
-  [COPY_NODE]: nodeLabelOf(node),
-});
+type CopyFor = (node: string, labels: Labels) => Pick<ManagedObject, 'labels' | 'spec'>;
 
-/** Gives the spec for a host. The large part is the same for all of them. */
-export function copySpecs(prefixes: readonly string[]): (host: string) => string {
+/** The large part of the spec is the same for all nodes, so it is serialized once. */
+export function copiesOf(advertisements: string, prefixes: readonly string[]): CopyFor {
   const toAdvertise = { allowed: { mode: 'all' } };
   // No node has this interface.
   const neighbors = [{ interface: 'sluice-no-nat', asn: RESERVED_ASN, toAdvertise }];
   const router = { vrf: NO_NAT_VRF, asn: RESERVED_ASN, prefixes, neighbors };
   const bgp = canonicalJson({ routers: [router] });
-  return (host) => {
+  const common = {
+    [MANAGED_BY]: NO_NAT_MANAGER,
+    [NO_NAT]: 'copy',
+    [ROUTE_ADVERTISEMENTS]: advertisements,
+  };
+  return (node, labels) => {
     // The webhook checks each selected node, so a wider selector would be slow and easily refused.
-    const nodeSelector = canonicalJson({ matchLabels: { [HOSTNAME]: host } });
-    return `{"bgp":${bgp},"nodeSelector":${nodeSelector}}`;
+    const nodeSelector = canonicalJson({ matchLabels: { [HOSTNAME]: hostOf(node, labels) } });
+    const spec = `{"bgp":${bgp},"nodeSelector":${nodeSelector}}`;
+    return { labels: { ...common, [COPY_NODE]: nodeLabelOf(node) }, spec };
   };
 }
 
-interface Content {
-  readonly host: unknown;
-  readonly prefixes: ReadonlySet<unknown>;
-}
+/** Observed objects never change, so each is read once. */
+const specs: WeakMap<ManagedObject, FrrSpec> = new WeakMap();
+const readSpec = ({ spec }: ManagedObject): FrrSpec => readFrrSpec(parseJson(spec));
 
-/** Observed objects never change, so each is parsed once. */
-const contents: WeakMap<ManagedObject, Content> = new WeakMap();
-
-function contentOf(copy: ManagedObject): Content {
-  const spec = parseJson(copy.spec);
-  const [router] = listOf(property(spec, 'bgp', 'routers'));
-  const host = property(spec, 'nodeSelector', 'matchLabels', HOSTNAME);
-  return { host, prefixes: new Set(listOf(property(router, 'prefixes'))) };
-}
-
-/** Whether the host omits NAT for the subnets because of this copy. */
-export function covers(copy: ManagedObject, host: string, subnets: readonly string[]): boolean {
-  const content = contents.getOrInsertComputed(copy, contentOf);
-  if (copy.deleting || content.host !== host) return false;
-  return subnets.every((subnet) => content.prefixes.has(subnet));
+/** The subnets for which the node omits NAT because of this copy. */
+export function subnetsIn(copy: ManagedObject, node: string, labels: Labels): readonly string[] {
+  const { nodeSelector, routers } = specs.getOrInsertComputed(copy, readSpec);
+  const applies = !copy.deleting && nodeSelector.matchLabels[HOSTNAME] === hostOf(node, labels);
+  return applies ? (routers[0]?.prefixes ?? []) : [];
 }

@@ -1,13 +1,14 @@
 /** Which nodes can have Route Server peers, and with which address. */
 import { contains, parseAddress, parseCidr } from '../../../core/address.ts';
-import { HOSTNAME, type Labels, ZONE } from '../../../core/annotations.ts';
+import { HOSTNAME, ZONE } from '../../../core/annotations.ts';
 import type { CloudInstance } from '../../../core/cloud-port.ts';
 import type { InterfaceChange } from '../../../core/events/aws.ts';
-import type { AwsScope, BgpConfig } from '../../../core/events/bgp.ts';
+import type { BgpConfig } from '../../../core/events/bgp.ts';
 import { traitsOf } from '../../../core/events/clouds.ts';
 import type { Node } from '../../../core/events/fact.ts';
 import { byName } from '../../../core/names.ts';
 import { asksForForwarding } from '../../../core/routing/forwarding.ts';
+import { matches } from '../../../core/routing/node-choice.ts';
 import type { State } from '../state.ts';
 import { instanceOf } from './instances.ts';
 import type { Region } from './region.ts';
@@ -143,16 +144,7 @@ export const isGone = (state: State, region: Region, node: Node): boolean =>
   leavingNodes(state, region).has(node.name) || routerStatusOf(node, region).state === 'gone';
 
 export const isRouter = (node: Node, { routerNodeSelector }: BgpConfig): boolean =>
-  hasLabels(node, routerNodeSelector);
-
-const hasLabels = ({ labels }: Node, wanted: Labels): boolean =>
-  Object.entries(wanted).every(
-    ([key, value]) => Object.hasOwn(labels, key) && labels[key] === value,
-  );
-
-/** Whether Sluice manages the source/destination check of the node. */
-export const isScoped = (node: Node, config: BgpConfig, scope: AwsScope): boolean =>
-  asksForForwarding(config, scope, node.labels);
+  matches({ matchLabels: routerNodeSelector, hosts: [] }, node.name, node.labels);
 
 /**
  * The checks that aws-sync has turned off, and those that it has failed to turn on again. A check
@@ -175,7 +167,7 @@ export function instancesToDiscover(
   const ids = new Set<string>();
   const scope = config.aws;
   for (const node of state.nodes.values()) {
-    const isManaged = scope !== undefined && isScoped(node, config, scope);
+    const isManaged = scope !== undefined && asksForForwarding(config, scope, node.labels);
     const named = isManaged ? instanceOf(node.providerID) : undefined;
     if (named?.cloud === traits.cloud) ids.add(named.id);
   }

@@ -6,8 +6,8 @@ import type { Node } from '../../../core/events/fact.ts';
 import { configuredRouters } from '../../../core/routing/ownership.ts';
 import { count } from '../../../core/sentences.ts';
 import { traitsOf } from '../../../core/events/clouds.ts';
+import { asksForForwarding } from '../../../core/routing/forwarding.ts';
 import type { Region } from '../discovery/region.ts';
-import { isScoped } from '../discovery/routers.ts';
 import type { Mode } from '../discovery/scope.ts';
 import type { State } from '../state.ts';
 import type { Draft } from './draft.ts';
@@ -33,7 +33,7 @@ export function planSourceDestChecks(state: State, mode: Mode, region: Region, d
     const instance = region.instances.get(id);
     if (node === undefined || instance?.interface === undefined) continue;
     if (instance.interface === '' || instance.state === 'terminated') continue;
-    if (mode.kind === 'keep' && isScoped(node, mode.config, mode.scope))
+    if (mode.kind === 'keep' && asksForForwarding(mode.config, mode.scope, node.labels))
       turnOff(state, region, node, instance, draft);
     else if (mode.kind === 'clean' || (mode.kind === 'keep' && !routers.has(name)))
       restore(state, mode.config, node, instance, draft);
