@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { allTestFiles, testFileAt } from './runner/files.ts';
 import { runInLanes } from './runner/lanes.ts';
-import { phasesOf, plans } from './runner/plans.ts';
+import { phasesOf, plans, stepsOf } from './runner/plans.ts';
 import { countLines, durationLine, withoutSkips } from './runner/result.ts';
 
 describe('the plans of the runner', () => {
@@ -54,6 +54,22 @@ describe('the plans of the runner', () => {
       phasesOf(files.map(testFileAt)).map((phase) => phase.files),
       files.toReversed().map((file) => [file]),
     );
+  });
+
+  it('compute beside the last phase, except in the weekly run', () => {
+    const namesIn = (name: string) => {
+      const plan = plans[name] ?? assert.fail(name);
+      const steps = stepsOf(plan, phasesOf(allTestFiles().filter(plan.includes)));
+      return steps.map((step) => step.map((phase) => phase.name).join('+'));
+    };
+    assert.deepEqual(namesIn('test'), ['render', 'servers+compute']);
+    assert.deepEqual(namesIn('test-ci'), ['render', 'servers', 'alone+compute']);
+    assert.deepEqual(namesIn('test-weekly'), ['compute', 'render', 'servers', 'alone']);
+  });
+
+  it('build the newest servers only in the weekly run', () => {
+    const pinned = Object.keys(plans).filter((name) => plans[name]?.isPinned);
+    assert.deepEqual(pinned, ['test-weekly']);
   });
 
   it('keep what needs Helm out of the phase that runs beside its build', () => {

@@ -11,6 +11,7 @@ import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { BUILT_IN_LEASE } from '../../dev/emulators/built-in/requests.ts';
 import { fixture } from '../fixture.ts';
+import { combinations } from '../seeds.ts';
 import {
   clusterManager,
   createAll,
@@ -122,7 +123,7 @@ function describeInstallations(
       });
     }
 
-    for (const { title: platform, objects, type, flags } of platforms)
+    for (const { title: platform, objects, type, flags } of combinations(platforms))
       it(`works with ${platform}`, async () => {
         await createAll(site.api, objects);
         if (flags.includes(assist)) await site.startBuiltIn(isCloud(type));

@@ -11,6 +11,7 @@ import { chart, type Helm, helms, type Ran, run } from '../../dev/controlplane/h
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { fixture } from '../fixture.ts';
 import { lacks } from '../lacks.ts';
+import { combinations } from '../seeds.ts';
 import { bundle, type Installed, namespace, openInstalled } from './installed.ts';
 import { runHook } from './runbook.ts';
 import { reportWorkloads } from './workloads.ts';
@@ -114,7 +115,7 @@ describe('the life of the chart', function () {
     assert.match(err, /deadline/);
   }
 
-  for (const name of ['Helm 3', 'Helm 4'])
+  for (const name of combinations(['Helm 3', 'Helm 4']))
     describe(`with ${name}`, () => {
       before(async function () {
         const found = (await helms()).find((tool) => tool.name === name);

@@ -18,6 +18,7 @@ import { eventually } from '../../dev/controlplane/wait.ts';
 import { ClusterManager } from '../../dev/emulators/built-in-controller.ts';
 import { documented, documentedBlock } from '../e2e/documented.ts';
 import { steps } from '../hooks.ts';
+import { combinations } from '../seeds.ts';
 import { bundle, type Installed, namespace, openInstalled } from './installed.ts';
 import { runningPods } from './kubelet.ts';
 import { clusterManager, createAll } from './platforms.ts';
@@ -201,7 +202,7 @@ describe('the commands of the page on OLM', function () {
     },
   ];
 
-  for (const helm of HELMS)
+  for (const helm of combinations(HELMS))
     for (const { name, prepare, pods } of platforms)
       it(`install and change to pools with ${helm} on ${name}`, async function () {
         cluster = await newCluster(this, helm);
