@@ -12,7 +12,7 @@ import {
 } from '../annotations.ts';
 import type { ManagedObject } from '../events/bgp.ts';
 import { canonicalJson, parseJson } from '../json.ts';
-import { type FrrSpec, readFrrSpec } from './frr-spec.ts';
+import { readFrrSpec } from './frr-spec.ts';
 import { GENERATED } from './managed-object.ts';
 
 /** To a node this is the default VRF. The webhook of frr-k8s takes it for another one. */
@@ -55,12 +55,23 @@ export function copiesOf(advertisements: string, prefixes: readonly string[]): C
 }
 
 /** Observed objects never change, so each is read once. */
-const specs: WeakMap<ManagedObject, FrrSpec> = new WeakMap();
-const readSpec = ({ spec }: ManagedObject): FrrSpec => readFrrSpec(parseJson(spec));
+const contents: WeakMap<ManagedObject, ReturnType<typeof contentOf>> = new WeakMap();
 
-/** The subnets for which the node omits NAT because of this copy. */
-export function subnetsIn(copy: ManagedObject, node: string, labels: Labels): readonly string[] {
-  const { nodeSelector, routers } = specs.getOrInsertComputed(copy, readSpec);
-  const applies = !copy.deleting && nodeSelector.matchLabels[HOSTNAME] === hostOf(node, labels);
-  return applies ? (routers[0]?.prefixes ?? []) : [];
+function contentOf({ spec }: ManagedObject): { host?: string | undefined; prefixes: Set<string> } {
+  const { nodeSelector, routers } = readFrrSpec(parseJson(spec));
+  return { host: nodeSelector.matchLabels[HOSTNAME], prefixes: new Set(routers[0]?.prefixes) };
+}
+
+/** Finds whether a node omits NAT for the subnets because of one of these copies. */
+export function coverageBy(
+  copies: Iterable<ManagedObject>,
+  subnets: readonly string[],
+): (node: string, labels: Labels) => boolean {
+  const hosts = new Map<string | undefined, string | undefined>();
+  for (const copy of copies) {
+    const { host, prefixes } = contents.getOrInsertComputed(copy, contentOf);
+    const hasSubnets = subnets.every((subnet) => prefixes.has(subnet));
+    if (hasSubnets && !copy.deleting) hosts.set(copy.labels[COPY_NODE], host);
+  }
+  return (node, labels) => hosts.get(nodeLabelOf(node)) === hostOf(node, labels);
 }

@@ -73,9 +73,9 @@ async function secondRouting(checkout: string) {
     const isReady = (): boolean => system.phase('cudnbgproutings', name) === 'Ready';
     await system.until(`${name} is Ready`, isReady, MAX_WAIT_MS);
   };
-  const drain = async (): Promise<void> => {
-    await system.api.patch(`${nodes}/a1`, { metadata: { annotations: { [DRAIN]: 'true' } } });
-    await eventually('a1 is drained', () => site.advertisers() === 'b1');
+  const setDrain = async (value: string | null, advertisers: string): Promise<void> => {
+    await system.api.patch(`${nodes}/a1`, { metadata: { annotations: { [DRAIN]: value } } });
+    await eventually(`${advertisers} advertise`, () => site.advertisers() === advertisers);
   };
   try {
     for (let index = FIRST_NODES; index < NODES; index++)
@@ -86,11 +86,12 @@ async function secondRouting(checkout: string) {
     const before = await events();
     const [readySeconds, drainSeconds] = await Promise.all([
       secondsOf(() => route('second', '10.101.0.0/16')),
-      sleep(4_000).then(() => secondsOf(drain)),
+      sleep(4_000).then(() => secondsOf(() => setDrain('true', 'b1'))),
     ]);
     assert.deepEqual(site.nat('second'), []);
     const added = (await events()) - before;
-    await system.assertIdle(await system.untilIdle(3_000), 5_000);
+    await setDrain(null, 'a1,b1');
+    await system.assertIdle(await system.untilIdle(6_000), 6_000);
     return { readySeconds, drainSeconds, events: added };
   } finally {
     await site.stop();
