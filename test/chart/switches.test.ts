@@ -11,6 +11,7 @@ import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { fixture } from '../fixture.ts';
 import { serveKinds } from '../servers/clouds/platform.ts';
+import { combinations } from '../seeds.ts';
 import { openSite, type Site } from './site.ts';
 
 const way = (name: string): Values => ({ 'config.SLUICE_TAKE_OVER': name });
@@ -86,7 +87,7 @@ describe('an upgrade that changes rights', function () {
     for (const name of names) await site.installed.components.get(name)?.child.kill();
   }
 
-  for (const values of switches) {
+  for (const values of combinations(switches, 3)) {
     const given = Object.entries(values).map(([name, value]) => `${name}=${String(value)}`);
     it(`works with ${given.join(', ')}`, async () => {
       const writes = values['config.SLUICE_MODE'] !== 'shadow';

@@ -44,6 +44,7 @@ const folders: readonly Folder[] = [
   ['real/egress/**', 'ci', 'alone', 'root', 'lab'],
   ['real/rollouts/**', 'ci', 'waits', 'root', 'lab'],
   ['real/bgp/**', 'ci', 'servers', 'root', 'lab'],
+  ['servers/{suite/*,advice/*,*}', 'ci', 'servers'],
   ['{compatibility,chart}/**', 'ci', 'servers'],
   ['{adapters,runtime,dev}/**', 'push', 'servers'],
   ['**', 'ci', 'servers'],

@@ -10,6 +10,7 @@ import { rulesBeyond } from '../../../core/routing/prefix-filter.ts';
 import { namespace } from '../../../dev/cluster/bgp-objects.ts';
 import { ask } from '../../cli/direct/ask.ts';
 import { fixture } from '../../fixture.ts';
+import { combinations } from '../../seeds.ts';
 import { follow, type Manifests } from './follow.ts';
 import {
   configWith,
@@ -314,7 +315,10 @@ describe("Sluice's advice ends the problem", () => {
     () => site.system.stop(),
   );
 
-  for (const [title, row] of Object.entries({ ...values, ...commands }))
+  for (const [title, row] of [
+    ...combinations(Object.entries(values), 4),
+    ...Object.entries(commands),
+  ])
     it(`for ${title}`, async () => {
       await site.reset();
       await row(site);

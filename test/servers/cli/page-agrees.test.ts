@@ -10,6 +10,7 @@ import { openSite, routeNetworks, type Site } from '../../../dev/ui/site.ts';
 import { steps } from '../../hooks.ts';
 import { lacks } from '../../lacks.ts';
 import { draw } from '../../simulator/draw.ts';
+import { combinations } from '../../seeds.ts';
 import { type Answers, commandAnswers, pageAnswers, type Questions } from './page-answers.ts';
 import { holdPlayback } from './page-player.ts';
 
@@ -77,7 +78,7 @@ async function assertAgrees(
   }
 }
 
-for (const way of ['ask', 'assist'] as const)
+for (const way of combinations(['ask', 'assist'] as const))
   describe(`the page and the commands, ${way === 'ask' ? 'by default' : 'in assist'}`, function () {
     if (!hasBrowser())
       return void it('agree', function () {

@@ -14,6 +14,7 @@ import { toolAtHand } from '../../../dev/controlplane/tools.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
 import { logOf, screenAt } from '../../cli/stage.ts';
 import type { Manifest } from '../advice/site.ts';
+import { combinations } from '../../seeds.ts';
 import { type Apply, appliersOn } from './appliers.ts';
 import { alphaObjects, betaObjects, type Drop, egressObjects } from './dropped-fields.ts';
 import { installFlux } from './flux.ts';
@@ -174,7 +175,7 @@ describe('plan -f and the tool that applies the file', function () {
       });
   }
 
-  for (const [index, [tool, apply]] of Object.entries(tools).entries())
+  for (const [index, [tool, apply]] of combinations([...Object.entries(tools).entries()]))
     itAgreesWith(tool, apply, index);
 
   const adopting: Apply = async (objects, release) => {
