@@ -2,6 +2,7 @@
 import { isOurFinalizer, isRoutingTopic } from '../../../../core/events/apis.ts';
 import { type BgpObjects, EVERY_ROUTING } from '../bgp-object/state.ts';
 import { objectStep } from '../bgp-object/step.ts';
+import type { BgpObjectTarget } from '../bgp-object/target.ts';
 import {
   contentOfStatus,
   desiredStatus,
@@ -57,28 +58,28 @@ function problemsOf(
   objects: BgpObjects,
   { title, kind, current }: BgpStatusTarget,
 ): readonly WriteProblem[] {
-  const types = new Set(current?.conditions.map(({ type }) => type));
-  const shared = isRoutingTopic(kind) ? problemsIn(objects, EVERY_ROUTING) : [];
-  // A Ready routing may name nodes with NAT too, but it lacks no copy.
-  const isConcerned = ({ object, condition }: WriteProblem): boolean =>
-    types.has(condition) && (object !== 'NoNatCopy' || current?.phase !== 'Ready');
-  return [...problemsIn(objects, title), ...shared.filter(isConcerned)];
+  const problemsIn = (target: BgpObjectTarget) => problemsOfObject(objects, target);
+  const types = new Set<unknown>(current?.conditions.map(({ type }) => type));
+  const shared = isRoutingTopic(kind) ? objects.ownedBy(EVERY_ROUTING) : [];
+  const concerned = shared.filter(({ desired }) => types.has(desired?.decision.condition));
+  const others = concerned.filter(({ object }) => object !== 'NoNatCopy');
+  const copies = concerned.values().filter(({ object }) => object === 'NoNatCopy');
+  // A Ready routing lacks no copy. Hundreds of them can fail together, so a few must stand for all.
+  const named = current?.phase === 'Ready' ? 0 : MAX_NAMED_COPIES;
+  const ofCopies = copies.flatMap(problemsIn).take(named);
+  return [...[...objects.ownedBy(title), ...others].flatMap(problemsIn), ...ofCopies];
 }
 
-function problemsIn(objects: BgpObjects, owner: string): readonly WriteProblem[] {
-  return objects.ownedBy(owner).flatMap((target) => {
-    const { retry, conflict } = target.writes;
-    const { writer: conflictingWriter, restoredMs } = conflict;
-    const isFailing = retry.failing !== '' && objectStep(objects, target) !== undefined;
-    if (!isFailing && conflictingWriter === '') return [];
-    return {
-      object: target.object,
-      name: target.name,
-      condition: target.desired?.decision.condition ?? '',
-      failing: isFailing ? retry.failing : '',
-      failure: isFailing ? retry.failure : '',
-      conflictingWriter,
-      atMs: isFailing ? retry.sinceMs : (restoredMs[0] ?? retry.sinceMs),
-    };
-  });
+const MAX_NAMED_COPIES: number = 3;
+
+function problemsOfObject(objects: BgpObjects, target: BgpObjectTarget): readonly WriteProblem[] {
+  const { retry, conflict } = target.writes;
+  const { writer: conflictingWriter, restoredMs } = conflict;
+  const isFailing = retry.failing !== '' && objectStep(objects, target) !== undefined;
+  if (!isFailing && conflictingWriter === '') return [];
+  const { object, name, desired } = target;
+  const { failing, failure } = isFailing ? retry : ({ failing: '', failure: '' } as const);
+  const atMs = isFailing ? retry.sinceMs : (restoredMs[0] ?? retry.sinceMs);
+  const condition = desired?.decision.condition ?? '';
+  return [{ object, name, condition, failing, failure, conflictingWriter, atMs }];
 }
