@@ -11,6 +11,7 @@ import { type Finding, ok, warning } from './check.ts';
 import type { Snapshot } from './snapshot.ts';
 
 const CHECK: string = 'platform upgrade';
+const READY: string = 'NAT stays off, except on nodes that opt out, or do not forward on a cloud';
 const STEPS: string = 'docs/install/upgrade.md#upgrade-ovn-kubernetes';
 
 export function natUpgradeFindings({ bgp: state }: Snapshot): readonly Finding[] {
@@ -27,7 +28,7 @@ export function natUpgradeFindings({ bgp: state }: Snapshot): readonly Finding[]
     return [warning(CHECK, harm, `before it, read ${STEPS} and run: ${command}`)];
   }
   const lacking = networks.flatMap((network) => nodesWithoutCopy(state, network));
-  if (lacking.length === 0) return [ok(CHECK, 'each node has the object that keeps NAT off')];
+  if (lacking.length === 0) return [ok(CHECK, READY)];
   const detail = `${harm} on ${list([...new Set(lacking)].toSorted())}`;
   return [warning(CHECK, detail, 'wait for their objects; if that lasts, run: sluice status')];
 }

@@ -59,6 +59,13 @@ function putMetalLB(cluster: BgpBench, node: string, asn = 64_700) {
   cluster.put('FRRConfiguration', `metallb-${node}`, { spec: canonicalJson(spec) });
 }
 
+/** The webhook then refuses the copy of that node. */
+function putRouterInNamedVrf(cluster: BgpBench, node: string) {
+  const routers = [{ asn: 64_700, vrf: 'default' }];
+  const spec = { nodeSelector: { matchLabels: { [HOSTNAME]: node } }, bgp: { routers } };
+  cluster.put('FRRConfiguration', 'by-hand', { spec: canonicalJson(spec) });
+}
+
 const layer2 = (subnet: string, more = {}) => ({
   topology: 'Layer2',
   layer2: { role: 'Primary', subnets: [subnet] },
@@ -305,6 +312,28 @@ describe('the objects of 0.16.0', () => {
     assert.equal(cluster.object('RouteAdvertisements', OLD), undefined);
   });
 
+  it('stay beside a refused copy, until one of them would cost traffic', async () => {
+    const cluster = await upgraded();
+    const { labels } = putNetwork(cluster, 'blue', layer2('10.150.0.0/16'));
+    const [REFS, SOURCE] = [`${OLD}-refs`, `${OLD}-65001`];
+    const managed = { [MANAGED_BY]: BGP_MANAGER };
+    const spec = advertisementsSpec(labels, { matchLabels: { [NO_NAT]: 'true' } });
+    cluster.put('RouteAdvertisements', REFS, { labels: managed, spec });
+    cluster.put('NoNatSource', SOURCE, { labels: managed });
+    putRouterInNamedVrf(cluster, 'plain');
+    cluster.publisherStopped = false;
+    const deletedAfter = async (change: BgpBench) => {
+      await change.rest();
+      await cluster.pass(10 * MINUTE);
+      const deleted = [...cluster.desired.values()].filter(({ desired }) => desired === 'absent');
+      return deleted.map(({ name }) => name).filter((name) => [OLD, REFS, SOURCE].includes(name));
+    };
+    assert.deepEqual(await deletedAfter(cluster.routing(reference('blue', 'blue'))), []);
+    assert.deepEqual(await deletedAfter(cluster.deleteRouting('v1beta1/blue')), [REFS]);
+    cluster.config({ ...configIn(cluster), localASN: 65_002, generation: 2 });
+    assert.deepEqual(await deletedAfter(cluster), [REFS, SOURCE]);
+  });
+
   it('stay while the config is gone', async () => {
     const cluster = await upgraded();
     cluster.publisherStopped = false;
@@ -376,9 +405,7 @@ describe('a routing', () => {
     const cluster = await site();
     putNetwork(cluster, 'red');
     await cluster.routing(reference('red', 'red')).rest();
-    const routers = [{ asn: 64_700, vrf: 'default' }];
-    const spec = { nodeSelector: { matchLabels: { [HOSTNAME]: 'odd' } }, bgp: { routers } };
-    cluster.put('FRRConfiguration', 'by-hand', { spec: canonicalJson(spec) });
+    putRouterInNamedVrf(cluster, 'odd');
     await cluster.addNode('odd', 'z').rest();
     await cluster.pass(MINUTE);
     const phases = ['prod', 'v1beta1/red'].map((id) => cluster.routings.get(id)?.status.phase);
