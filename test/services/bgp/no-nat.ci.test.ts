@@ -297,6 +297,12 @@ describe('the objects of 0.16.0', () => {
     await cluster.react();
     return cluster;
   }
+  /** `In` selects the node that is no router, and `NotIn` all others. */
+  function putSource(cluster: BgpBench, asn: number, operator: string) {
+    const matchExpressions = [{ key: HOSTNAME, operator, values: ['plain'] }];
+    const spec = canonicalJson({ nodeSelector: { matchExpressions }, bgp: { routers: [{ asn }] } });
+    cluster.put('NoNatSource', `${OLD}-${asn}`, { labels: { [MANAGED_BY]: BGP_MANAGER }, spec });
+  }
   const isDeleted = ({ desired }: BgpBench) =>
     desired.get(`RouteAdvertisements/${OLD}`)?.desired === 'absent';
 
@@ -319,14 +325,17 @@ describe('the objects of 0.16.0', () => {
     const managed = { [MANAGED_BY]: BGP_MANAGER };
     const spec = advertisementsSpec(labels, { matchLabels: { [NO_NAT]: 'true' } });
     cluster.put('RouteAdvertisements', REFS, { labels: managed, spec });
-    cluster.put('NoNatSource', SOURCE, { labels: managed });
+    putSource(cluster, 65_001, 'NotIn');
+    putSource(cluster, 64_700, 'In');
     putRouterInNamedVrf(cluster, 'plain');
     cluster.publisherStopped = false;
     const deletedAfter = async (change: BgpBench) => {
       await change.rest();
       await cluster.pass(10 * MINUTE);
       const deleted = [...cluster.desired.values()].filter(({ desired }) => desired === 'absent');
-      return deleted.map(({ name }) => name).filter((name) => [OLD, REFS, SOURCE].includes(name));
+      return deleted
+        .map(({ name }) => name)
+        .filter((name) => /^cudn-bgp-no-nat(-refs|-\d+)?$/.test(name));
     };
     assert.deepEqual(await deletedAfter(cluster.routing(reference('blue', 'blue'))), []);
     assert.deepEqual(await deletedAfter(cluster.deleteRouting('v1beta1/blue')), [REFS]);
@@ -334,12 +343,14 @@ describe('the objects of 0.16.0', () => {
     assert.deepEqual(await deletedAfter(cluster), [REFS, SOURCE]);
   });
 
-  it('stay while the config is gone', async () => {
+  it('stay while the config is gone, and their nodes get copies', async () => {
     const cluster = await upgraded();
-    cluster.publisherStopped = false;
+    putSource(cluster, 64_700, 'In');
     await cluster.dropConfig('cluster').rest();
+    cluster.publisherStopped = false;
+    await cluster.rest();
     await cluster.pass(10 * MINUTE);
-    assert.equal(isDeleted(cluster), false);
+    assert.deepEqual([isDeleted(cluster), natIn(cluster, PROD).includes('plain')], [false, false]);
   });
 
   it('stay while OVN-Kubernetes has not accepted the new ones', async () => {
