@@ -32,10 +32,7 @@ export interface LogOptions {
   readonly needsTrust?: boolean;
   /** Opens the stream of each connection, instead of a TCP connection to one of the servers. */
   readonly dial?: () => Promise<Duplex>;
-  /**
-   * For a client whose link may be slow: how long each step of a handshake may take. Such a client
-   * also bears a longer silence later, if its handshake was slow.
-   */
+  /** For a client whose link may be slow: how long a step of a handshake, or a ping, may take. */
   readonly stepMs?: number;
   /** Called with the reason of each attempt that failed; another one follows. */
   readonly onFailure?: (reason: string) => void;

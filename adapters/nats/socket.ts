@@ -63,10 +63,10 @@ export interface Silence {
   readonly pings: number;
 }
 
-/** Adds the time of two round trips, so that the answer to a ping can arrive. */
-export const overSlowLink = ({ quietMs, pings }: Silence, roundTripMs: number): Silence => ({
-  quietMs,
-  pings: pings + Math.floor((2 * roundTripMs) / PING_MS),
+/** The first ping may take this long to be answered. */
+export const silenceOf = (ms: number): Silence => ({
+  quietMs: PING_MS,
+  pings: Math.ceil(ms / PING_MS),
 });
 
 /**

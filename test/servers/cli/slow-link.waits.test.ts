@@ -68,7 +68,7 @@ describe('the commands over a link with 300 ms and 5 Mbit/s, for 500 nodes', fun
   async function run(
     line: string,
     speed: LinkSpeed,
-    meanwhile?: (link: SlowLink) => Promise<void>,
+    meanwhile?: (link: SlowLink, child: ChildProcess) => Promise<void>,
   ): Promise<Outcome> {
     const config = readFileSync(site.envs.kubeconfig['KUBECONFIG'] ?? '', 'utf8');
     const [server, port] = /127\.0\.0\.1:(\d+)/.exec(config) ?? assert.fail('no server');
@@ -79,7 +79,7 @@ describe('the commands over a link with 300 ms and 5 Mbit/s, for 500 nodes', fun
       const args = [join(folder, 'bin', 'sluice.mjs'), ...line.split(' ')];
       const child = spawn(process.execPath, args, { env: { KUBECONFIG } });
       const answer = line.startsWith('ui') ? mapOf(child) : finish(child);
-      const [ran] = await Promise.all([answer, meanwhile?.(link)]);
+      const [ran] = await Promise.all([answer, meanwhile?.(link, child)]);
       return { ...ran, bytes: link.receivedBytes() };
     } finally {
       link.close();
@@ -120,12 +120,13 @@ describe('the commands over a link with 300 ms and 5 Mbit/s, for 500 nodes', fun
     });
 
   it('ends a command when the link dies, and says so', async () => {
-    const cutHalfway = async (link: SlowLink): Promise<void> => {
-      const patiently = { everyMs: 50 };
-      await eventually('the command reads', patiently, async () => link.receivedBytes() > 500_000);
+    const cutHalfway = async (link: SlowLink, child: ChildProcess): Promise<void> => {
+      const hasRead = async () => link.receivedBytes() > 500_000 || child.exitCode !== null;
+      await eventually('the command reads', { everyMs: 50 }, hasRead);
       link.cut();
     };
-    const { code, out, err } = await run('nodes', SLOW, cutHalfway);
+    const { code, out, err, bytes } = await run('nodes', SLOW, cutHalfway);
+    assert.ok(bytes > 500_000, `it ended after ${bytes} bytes: ${err}`);
     assert.deepEqual([code, out], [69, '']);
     assert.match(err, /^sluice: the connection to NATS broke/m);
   });
