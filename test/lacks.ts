@@ -14,7 +14,11 @@ export function lacks(test: Context, why: string): void {
 }
 
 /** CI may have the older API server of conda-forge. A run with the pinned one never skips. */
-export async function needsKubernetes(test: Context, api: Api, minor: number): Promise<void> {
+export async function needsKubernetes(
+  test: Context,
+  api: Pick<Api, 'get'>,
+  minor: number,
+): Promise<void> {
   const { minor: served } = await api.get('/version');
   if (Number(served) >= minor) return;
   const why = `it needs Kubernetes 1.${minor}, which \`make test-weekly\` builds`;

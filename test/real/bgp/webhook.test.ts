@@ -21,7 +21,9 @@ const soon = { everyMs: 10 };
 const dryRun = `${frrConfigurations}?dryRun=All`;
 
 /** An object that is refused exactly where it meets another one on a node. */
-const rival = frrConfiguration('rival', { bgp: { routers: [{ asn: 4200000000 }] } });
+const rival = frrConfiguration('rival', {
+  bgp: { routers: [{ asn: 4200000000 }, { asn: 4200000000, vrf: 'default' }] },
+});
 /** An object that is refused exactly where there is a node with these labels. */
 const faulty = (matchLabels: Labels): FrrConfiguration =>
   frrConfiguration('faulty', {
