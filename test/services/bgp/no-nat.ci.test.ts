@@ -273,6 +273,17 @@ describe('on a cloud, a node that does not forward', () => {
     assert.match(cluster.message(KEPT, 'prod'), /^pods on plain have NAT.*forwarding/);
   });
 
+  it('loses it when it is selected, also beside a mistyped hold time', async () => {
+    const cluster = await cloudSite();
+    // With this mistake, aws-sync turns on no forwarding.
+    await cluster.config({ ...config, problem: 'no', problemScope: 'peers', generation: 2 }).rest();
+    await cluster.label('plain', 'vms', 'true').rest();
+    assert.deepEqual(natIn(cluster, PROD), ['master', 'plain']);
+    const typo = { holdTime: '1s', problem: 'too short', problemScope: 'sessions' } as const;
+    await cluster.config({ ...config, ...typo, generation: 3 }).rest();
+    assert.deepEqual(natIn(cluster, PROD), ['master']);
+  });
+
   it('stays as it is, like the others, while the config is invalid or gone', async () => {
     const cluster = await cloudSite();
     const { aws: _, ...withoutCloud } = config;
