@@ -13,7 +13,7 @@ import type { Append } from './log-server.ts';
 import type { Process } from './processes.ts';
 import type { Simulation } from './simulation.ts';
 
-/** Uses none of the code that it checks. Each simulation has its own. */
+/** It takes no rule and no limit from the code that it checks. Each simulation has its own. */
 export interface Checker {
   readonly name: string;
   readonly onChange?: (state: Simulation, change: Change) => void;
@@ -47,4 +47,6 @@ export interface Checker {
   readonly eventually?: (state: Simulation) => readonly string[];
   /** What is wrong after a long silence. */
   readonly finally?: (state: Simulation) => readonly string[];
+  /** What it has measured, by name. The figures of many seeds are added. */
+  readonly measures?: (state: Simulation) => readonly (readonly [string, number])[];
 }

@@ -34,18 +34,25 @@ export class Tally {
   jobs = 0;
   virtualMs = 0;
   readonly fired = new Map<string, number>();
+  readonly measures = new Map<string, number>();
   readonly failed: Failed[] = [];
   /** The SHA-256 of each seed's trace. */
   readonly traces = new Map<number, string>();
 
-  add(seed: number, { failure, hash, jobs, virtualMs, fired }: Outcome): void {
+  add(seed: number, { failure, hash, jobs, virtualMs, fired, measures = [] }: Outcome): void {
     this.seeds++;
     this.traces.set(seed, hash);
     this.jobs += jobs;
     this.virtualMs += virtualMs;
     for (const [kind, count] of fired) this.fired.set(kind, (this.fired.get(kind) ?? 0) + count);
+    this.#addMeasures(measures);
     if (failure === undefined) return;
     this.failed.push({ seed, checker: failure.checker, sentence: failure.sentence });
+  }
+
+  #addMeasures(measures: Counted['measures']): void {
+    for (const [name, value] of measures)
+      this.measures.set(name, (this.measures.get(name) ?? 0) + value);
   }
 
   /** Takes over what another process has counted. */
@@ -55,6 +62,7 @@ export class Tally {
     this.virtualMs += other.virtualMs;
     for (const [kind, count] of other.fired)
       this.fired.set(kind, (this.fired.get(kind) ?? 0) + count);
+    this.#addMeasures(other.measures);
     this.failed.push(...other.failed);
     for (const [seed, hash] of other.traces) this.traces.set(seed, hash);
   }
@@ -67,7 +75,8 @@ export class Tally {
 
   counted(): Counted {
     const { seeds, jobs, virtualMs, failed } = this;
-    return { seeds, jobs, virtualMs, failed, fired: [...this.fired], traces: [...this.traces] };
+    const lists = { fired: [...this.fired], measures: [...this.measures] };
+    return { seeds, jobs, virtualMs, failed, ...lists, traces: [...this.traces] };
   }
 
   /** One SHA-256 over the traces of all seeds in their order: the same seeds, the same digest. */
@@ -96,5 +105,6 @@ export interface Counted {
   readonly virtualMs: number;
   readonly failed: readonly Failed[];
   readonly fired: readonly (readonly [string, number])[];
+  readonly measures: readonly (readonly [string, number])[];
   readonly traces: readonly (readonly [number, string])[];
 }

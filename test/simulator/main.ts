@@ -65,7 +65,8 @@ async function one(seed: number): Promise<boolean> {
   console.log(JSON.stringify(plan.shape));
   for (const { rate, share } of plan.shares) console.log(`${rate}: ${(share * 100).toFixed(1)} %`);
   const print = VERBOSE === '0' ? undefined : (line: string) => console.log(line.slice(0, 900));
-  const { failure, hash, virtualMs } = await simulate(plan, print);
+  const { failure, hash, virtualMs, measures = [] } = await simulate(plan, print);
+  for (const [name, value] of measures) console.log(`${value}\t${name}`);
   console.log(`trace ${hash}, ${Math.round(virtualMs / 1_000)} simulated seconds`);
   if (failure !== undefined) console.log(`FAILED ${failure.checker}: ${failure.sentence}`);
   return failure === undefined;
@@ -76,6 +77,7 @@ async function many(first: number, seeds: number): Promise<boolean> {
   const tally = await simulateMany(first, seeds, printProgress);
   for (const kind of [...tally.fired.keys()].sort())
     console.log(`${tally.fired.get(kind) ?? 0}\t${kind}`);
+  for (const [name, value] of tally.measures) console.log(`${value}\t${name}`);
   console.log(tally.summary());
   console.log(`all traces ${tally.digest()}`);
   // Those seeds are of one kind; their own tests say what must occur in them.

@@ -1,5 +1,4 @@
 /** One seed from its beginning to its end. */
-import { MAX_INQUIRING_MS } from '../../core/routing/inquiries.ts';
 import type { Checker } from './checker.ts';
 import { checkersOf } from './checkers/all.ts';
 import { recordsLostEvent } from './checkers/log.ts';
@@ -20,6 +19,7 @@ export interface Outcome {
   readonly jobs: number;
   /** The numbers of faults and of expected situations. */
   readonly fired: ReadonlyMap<string, number>;
+  readonly measures?: readonly (readonly [string, number])[];
 }
 
 /** How long after the last fault everything must be in its final state. */
@@ -31,6 +31,8 @@ const SILENCE_MS = 600_000;
 const QUIET_MS = 250_000;
 /** A router that is new, or gets new peers, has up to eleven minutes for its sessions. */
 const LONG_QUIET_MS = 680_000;
+/** The manual promises that inquiries end after this time. */
+const MAX_INQUIRING_MS: number = 900_000;
 
 export async function simulate(
   plan: Plan,
@@ -53,6 +55,7 @@ export async function simulate(
     virtualMs: state.scheduler.nowMs - BEGINNING_MS,
     jobs: state.scheduler.jobs,
     fired: state.faults.fired,
+    measures: checkers.flatMap(({ measures }) => measures?.(state) ?? []),
   };
 }
 

@@ -25,6 +25,7 @@ import {
   onlyNews,
   replayed,
 } from './log.ts';
+import { lostRoutes } from './lost-routes.ts';
 import { noNatAtLast, rolloutsCauseNoNat, rolloutsCauseNoRefusal } from './nat.ts';
 import { neighborsKeepRoutes } from './neighbors.ts';
 import { otherClouds } from './other-clouds.ts';
@@ -98,6 +99,7 @@ const rolloutCheckers = (): readonly Checker[] => [
   routingOnlyOurs(),
   lastPath(),
   neighborsKeepRoutes(),
+  lostRoutes(),
   readyHasPaths(),
   readyIsLoaded(),
   pathsKeepReady(),

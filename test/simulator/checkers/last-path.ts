@@ -8,7 +8,6 @@ import { Snapshot } from '../../../analysis/snapshot.ts';
 import { serviceNames } from '../../../core/events/event.ts';
 import { editOf } from '../../../core/rollout.ts';
 import { POLL_MS } from '../../../dev/emulators/frrk8s/speaker.ts';
-import { REPLACEMENT_MS } from '../../../services/bgp/rollout/progress.ts';
 import type { Checker } from '../checker.ts';
 import type { Append } from '../log-server.ts';
 import { NOT_READY_AFTER_MS } from '../rollouts/fleet.ts';
@@ -28,6 +27,8 @@ const NAME = 'anytime-last-path';
 const IN_FLIGHT_MS = 15_000;
 /** The probes find a dead router within this time. */
 const MAX_PROBING_MS = 4_000;
+/** The manual gives a deleted router this long to be replaced. */
+const REPLACEMENT_MS: number = 600_000;
 
 export function lastPath(): Checker {
   let routed: readonly string[] = [];

@@ -1,11 +1,11 @@
 /** At any time in a cloud: Sluice's changes take the last session only from a single router. */
 import { FRR_CONFIGURATIONS, FRR_PODS, NODES } from '../../../core/kinds.ts';
 import type { KubeObject } from '../../../core/ports.ts';
-import { MAX_RELOAD_MS, MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
 import type { FrrConfiguration } from '../../../dev/emulators/frrk8s/objects.ts';
 import { keyOf, type Session, selects } from '../../../dev/emulators/frrk8s/rules.ts';
 import type { Checker } from '../checker.ts';
 import { hasCloudPeers, type Step, windowMs } from '../plan.ts';
+import { LATE_REPORT_MS, SLOW_RELOAD_MS } from '../rollouts/delays.ts';
 import {
   changedSince,
   configOf,
@@ -94,8 +94,8 @@ function isUnreported(state: Simulation, history: History, reportedMs: number): 
   const lastOutage = history.slice(0, -1).findLastIndex(({ sessions }) => sessions.length === 0);
   const openedMs = history[lastOutage + 1]?.atMs ?? 0;
   if (reportedMs > openedMs) return false;
-  if (state.scheduler.nowMs - openedMs >= MAX_REPORT_DELAY_MS) return false;
-  const sinceMs = state.scheduler.nowMs - MAX_REPORT_DELAY_MS;
+  if (state.scheduler.nowMs - openedMs >= LATE_REPORT_MS) return false;
+  const sinceMs = state.scheduler.nowMs - LATE_REPORT_MS;
   if (isNewAndUnused(state, history, sinceMs)) return true;
   return !changedSince(state, FRR_CONFIGURATIONS, sinceMs, ({ atMs }) => atMs <= openedMs);
 }
@@ -210,7 +210,7 @@ const hasServingRouterLeft = (state: Simulation, history: History, sinceMs: numb
     const hasOpenedSince =
       !isRouter(state.server.get(NODES, name)) &&
       history
-        .filter((entry) => entry.atMs >= atMs && entry.atMs < atMs + MAX_RELOAD_MS)
+        .filter((entry) => entry.atMs >= atMs && entry.atMs < atMs + SLOW_RELOAD_MS)
         .some(({ sessions }) => sessions.some(({ node }) => node === name));
     return hasSession(history, name, atMs - 1) || hasOpenedSince;
   });

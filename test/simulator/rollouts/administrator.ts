@@ -79,9 +79,13 @@ export class Administrator {
     return this.settings !== this.#correct.at(-1);
   }
 
-  /** The neighbors that the administrator means, whatever a typo says. */
+  /** The zones that the administrator means, whatever a typo says. */
+  get intendedZones(): Settings['zones'] {
+    return must(this.#correct.at(-1), 'correct settings').zones;
+  }
+
   get intendedNeighbors(): readonly string[] {
-    return must(this.#correct.at(-1), 'correct settings').zones.flatMap((zone) => zone.neighbors);
+    return this.intendedZones.flatMap((zone) => zone.neighbors);
   }
 
   get serverID(): string {

@@ -1,11 +1,11 @@
 /** The plan of a seed in which a routed network is edited and maintained. */
-import { MAX_RELOAD_MS } from '../../../core/rollout.ts';
 import { type Draw, draw as drawFor } from '../draw.ts';
 import { constantShares, MAX_MISTYPED_MS, MISTYPED_RAW } from '../faults.ts';
 import { nodeNames } from '../objects.ts';
 import type { Plan, Shape, Step } from '../plan.ts';
 import { BIRD, OPENBGPD, type Waits } from '../routing/damping.ts';
 import { ipv6NeighborOf, neighborsOf, zoneLetters, zoneOf } from '../routing/objects.ts';
+import { SLOW_RELOAD_MS } from './delays.ts';
 import { BOOT_MS, HIDDEN_AFTER_MS } from './fleet.ts';
 
 export const DRAIN_TAINT = 'example.com/maintenance';
@@ -45,7 +45,7 @@ export const outagesMs: ReadonlyMap<Step['kind'], number> = new Map([
   ['process paused', 135_000],
   ['watcher silent', 315_000],
   ['OVN-Kubernetes asleep', 120_000],
-  [MISTYPED_RAW, MAX_MISTYPED_MS + MAX_RELOAD_MS],
+  [MISTYPED_RAW, MAX_MISTYPED_MS + SLOW_RELOAD_MS],
 ]);
 
 /** For how long a working router may look dead. */

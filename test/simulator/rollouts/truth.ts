@@ -1,11 +1,11 @@
 /** Reads the router's table and FRR's configuration for the checks, and never a report. */
 import { must } from '../../../core/assert.ts';
-import { MAX_REPORT_DELAY_MS } from '../../../core/rollout.ts';
 import type { Session } from '../../../dev/emulators/frrk8s/rules.ts';
 import type { Step } from '../plan.ts';
 import { passwords, zoneOf } from '../routing/objects.ts';
 import { BEGINNING_MS, type Simulation } from '../simulation.ts';
 import { type Administrator, IPV6_SUBNET, SUBNET } from './administrator.ts';
+import { LATE_REPORT_MS } from './delays.ts';
 import { BOOT_MS } from './fleet.ts';
 import { neighborsIn } from './settings.ts';
 import { outagesMs, silencesMs } from './steps.ts';
@@ -92,7 +92,7 @@ const delaysMs: ReadonlyMap<Step['kind'], number> = new Map([
   ['router added', BOOT_MS],
   ...silencesMs,
   // Its sessions may have ended in the dropout, so their reports count only three minutes later.
-  ['router drops out', 20_000 + MAX_REPORT_DELAY_MS],
+  ['router drops out', 20_000 + LATE_REPORT_MS],
 ]);
 
 /** When all faults are over that have begun until then. */
