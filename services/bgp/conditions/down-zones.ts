@@ -8,12 +8,13 @@ import type { Arrivals, Snapshot, State } from '../state/state.ts';
 import { isArriving, MAX_ARRIVAL_MS } from './arrivals.ts';
 import type { PendingTimes } from '../state/condition.ts';
 import { isDown, type ZoneSessions } from './sessions.ts';
+import type { Wait } from '../state/waits.ts';
 
 /** A zone without any session for this long is down. */
 const ZONE_DOWN_MS: number = 60_000;
 
-const downWait = (title: string): string => `zone/${title}`;
-const excusedWait = (title: string): string => `excused/${title}`;
+const downWait = (title: string): Wait => `zone/${title}`;
+const excusedWait = (title: string): Wait => `excused/${title}`;
 
 /** Returns the zones that have been down for too long, and notes those that are excused. */
 export function downZones(

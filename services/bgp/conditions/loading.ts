@@ -13,11 +13,11 @@ import { failingAmong, failureText } from '../state/frr-failures.ts';
 import type { State } from '../state/state.ts';
 
 /** It begins when the network is first in the copies, and lasts as long as the routing. */
-const FIRST_ADVERTISED: string = 'first-advertised';
+const FIRST_ADVERTISED = 'first-advertised';
 /** It lasts while a router has not loaded the network. */
-const UNLOADED: string = 'unloaded';
+const UNLOADED = 'unloaded';
 /** It lasts while no router has loaded its latest copy. */
-const ALL_UNLOADED: string = 'all-unloaded';
+const ALL_UNLOADED = 'all-unloaded';
 
 interface Advertising {
   /** The nodes that should advertise the network. */

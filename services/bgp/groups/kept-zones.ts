@@ -75,7 +75,7 @@ export function stillKept(
   const kept = new Map<string, KeptZone>();
   let untilMs = Number.POSITIVE_INFINITY;
   for (const [name, one] of all) {
-    const on = `routers/${name}`;
+    const on = `routers/${name}` as const;
     if (pendingTimes.isOver(on, KEEP_MS) && !one.isHeld) continue;
     kept.set(name, one);
     if (!one.isHeld) untilMs = Math.min(untilMs, pendingTimes.sinceMs(on) + KEEP_MS);

@@ -11,7 +11,7 @@ import type { Scene } from './scene.ts';
 const OWN_ROUTERS_HOLD_SECONDS: number = 30;
 
 /** This wait lasts while an edit takes the timers away, so that its undo brings them back. */
-const HAD_TIMERS: string = 'had-timers';
+const HAD_TIMERS = 'had-timers';
 
 const lacksTimers = ({ holdSeconds }: FrrNeighbor): boolean => holdSeconds === DEFAULT_HOLD_SECONDS;
 

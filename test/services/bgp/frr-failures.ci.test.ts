@@ -4,7 +4,7 @@ import { BgpBench } from './bench.ts';
 import { givenConfig, givenRouting, zones3 } from './givens.ts';
 import { putNetwork, reference } from './networks.ts';
 import { allSessions } from './ovnk.ts';
-import { APPLIED, changeNode, edit, goOn, MINUTE, nextHops, routed } from './routed.ts';
+import { APPLIED, changeNode, edit, goOn, MINUTE, nextHops, routed, silence } from './routed.ts';
 
 const NEW_SUBNET = '10.101.0.0/16';
 const MISTYPED_ASN = 65_099;
@@ -111,6 +111,18 @@ describe('the config beside a mistyped raw line', () => {
     assert.match(cluster.message(APPLIED), /^FRR on worker-b takes no new configuration/);
     await repair(cluster);
     assert.equal(cluster.configState().phase, 'Ready');
+  });
+
+  it('gives a router that has long had no session the same time', async () => {
+    const cluster = await routed('ab');
+    silence(cluster, 1);
+    await cluster.rest();
+    await cluster.pass(15 * MINUTE);
+    await mistype(cluster, 'b');
+    await cluster.pass(MINUTE);
+    assert.equal(cluster.condition(APPLIED), 'True Applied');
+    await cluster.pass(MINUTE);
+    assert.equal(cluster.condition(APPLIED), 'False ApplyFailed');
   });
 
   it('does not call a new neighbor applied', async () => {
