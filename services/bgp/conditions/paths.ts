@@ -5,7 +5,9 @@ import type { Condition, ManagedObject } from '../../../core/events/bgp.ts';
 import { linuxNodes } from '../../../core/node-roles.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { shapeOf } from '../../../core/routing/networks.ts';
+import { hostOf } from '../../../core/routing/node-choice.ts';
 import { leadsTo, type Path, readyNodes } from '../../../core/routing/paths.ts';
+import { hostsInTurn } from '../../../core/routing/turn-labels.ts';
 import { list } from '../../../core/sentences.ts';
 import type { Coverage, Snapshot, State } from '../state/state.ts';
 import { isArriving } from './arrivals.ts';
@@ -43,11 +45,23 @@ function pathless(
     const ready = readyNodes(state);
     const expected = new Set(coverage.expected);
     const reached = new Set(found.map(({ node }) => node));
-    return routes.routers
+    const routers = routes.routers
       .filter(({ node, families }) => families.has(family) && expected.has(node))
-      .filter(({ node }) => ready.has(node) && !isArriving(arrivals, node) && !reached.has(node))
-      .map(({ node }) => `the IPv${family} subnet of ${node}`);
+      .map(({ node }) => node);
+    return [...routers, ...stuckRouters(state, expected)]
+      .filter((node) => ready.has(node) && !isArriving(arrivals, node) && !reached.has(node))
+      .map((node) => `the IPv${family} subnet of ${node}`);
   });
+}
+
+/** A router whose FRR loads nothing can stay between two objects, without any session. */
+function stuckRouters(state: State, inObjects: ReadonlySet<string>): readonly string[] {
+  const outside = [...state.frrFailures.keys()].filter((node) => !inObjects.has(node));
+  if (outside.length === 0) return [];
+  const inTurn = hostsInTurn(state);
+  const up = state.sessions.values().filter(({ bgpStatus }) => bgpStatus === 'Established');
+  const connected = new Set(up.map(({ node }) => node));
+  return outside.filter((node) => inTurn.has(hostOf(state, node)) && !connected.has(node));
 }
 
 /** These conditions are shown only while they last; otherwise the config reports the sessions. */

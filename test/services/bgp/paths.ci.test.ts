@@ -31,6 +31,19 @@ async function withLayer3() {
 }
 
 describe('a Layer3 network', () => {
+  it('stays Degraded while a router without sessions is stuck between two edits', async () => {
+    const { cluster, layer3 } = await withLayer3();
+    cluster.refusedAsns.add(65_099);
+    await edit(cluster, { localASN: 65_099 });
+    await cluster.pass(MINUTE);
+    for (const node of cluster.nodes.keys()) cluster.mistypedNodes.add(node);
+    await cluster.rest();
+    await edit(cluster, { holdTime: '9s' });
+    await cluster.pass(5 * MINUTE);
+    assert.equal(nextHops(cluster).includes('a'), false);
+    assert.match(layer3(), /^Degraded NoSession/);
+  });
+
   it('is Degraded when a router that is up loses its sessions', async () => {
     const { cluster, layer3 } = await withLayer3();
     silence(cluster, 1);
