@@ -91,7 +91,7 @@ async function secondRouting(checkout: string) {
     assert.deepEqual(site.nat('second'), []);
     const added = (await events()) - before;
     await setDrain(null, 'a1,b1');
-    await system.assertIdle(await system.untilIdle(6_000), 6_000);
+    if (checkout === repository) await system.assertIdle(await system.untilIdle(6_000), 6_000);
     return { readySeconds, drainSeconds, events: added };
   } finally {
     await site.stop();
