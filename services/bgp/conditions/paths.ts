@@ -5,7 +5,7 @@ import type { Condition, ManagedObject } from '../../../core/events/bgp.ts';
 import { linuxNodes } from '../../../core/node-roles.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { shapeOf } from '../../../core/routing/networks.ts';
-import { hostOf } from '../../../core/routing/node-choice.ts';
+import { hostOf, nodesOf } from '../../../core/routing/node-choice.ts';
 import { leadsTo, type Path, readyNodes } from '../../../core/routing/paths.ts';
 import { hostsInTurn } from '../../../core/routing/turn-labels.ts';
 import { list } from '../../../core/sentences.ts';
@@ -57,11 +57,14 @@ function pathless(
 /** A router whose FRR loads nothing can stay between two objects, without any session. */
 function stuckRouters(state: State, inObjects: ReadonlySet<string>): readonly string[] {
   const outside = [...state.frrFailures.keys()].filter((node) => !inObjects.has(node));
-  if (outside.length === 0) return [];
+  if (outside.length === 0 || state.config === undefined) return [];
+  const selected = nodesOf(state, { matchLabels: state.config.routerNodeSelector, hosts: [] });
   const inTurn = hostsInTurn(state);
   const up = state.sessions.values().filter(({ bgpStatus }) => bgpStatus === 'Established');
   const connected = new Set(up.map(({ node }) => node));
-  return outside.filter((node) => inTurn.has(hostOf(state, node)) && !connected.has(node));
+  return outside.filter(
+    (node) => selected.includes(node) && inTurn.has(hostOf(state, node)) && !connected.has(node),
+  );
 }
 
 /** These conditions are shown only while they last; otherwise the config reports the sessions. */

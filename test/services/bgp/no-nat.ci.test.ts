@@ -282,6 +282,8 @@ describe('on a cloud, a node that does not forward', () => {
     const typo = { holdTime: '1s', problem: 'too short', problemScope: 'sessions' } as const;
     await cluster.config({ ...config, ...typo, generation: 3 }).rest();
     assert.deepEqual(natIn(cluster, PROD), ['master']);
+    await cluster.addNode('late', 'a').label('late', 'bgp_router').rest();
+    assert.match(cluster.message('PodAddressesKept', 'prod'), /late .* turn on forwarding there/);
   });
 
   it('stays as it is, like the others, while the config is invalid or gone', async () => {

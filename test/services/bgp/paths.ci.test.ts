@@ -42,6 +42,8 @@ describe('a Layer3 network', () => {
     await cluster.pass(5 * MINUTE);
     assert.equal(nextHops(cluster).includes('a'), false);
     assert.match(layer3(), /^Degraded NoSession/);
+    await cluster.label('worker-a', 'bgp_router').rest();
+    assert.match(layer3(), /^Ready NotRouterNodes/);
   });
 
   it('is Degraded when a router that is up loses its sessions', async () => {
