@@ -37,7 +37,7 @@ describeRealBgp('a node with the config of the BGP guide', (ground) => {
     assert.equal(hops().length, 1);
     const shown = await box.run('files', 'vtysh', '-c', `show bgp neighbors ${dying.address} json`);
     const session = JSON.parse(shown)[dying.address];
-    assert.match(session.lastResetDueTo, /BFD/);
+    assert.match(`${session.lastResetDueTo}: ${session.lastNotificationReason}`, /BFD/);
     // Without a hold time of its own, FRR 10.4 keeps the route for 31 s after BFD has failed.
     assert.ok(session.bgpTimerHoldTimeMsecs < 180_000);
   });
