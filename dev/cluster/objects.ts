@@ -1,6 +1,6 @@
 /** The objects that operators make: nodes as ovnkube-node annotates them, and EgressIPs. */
 import { hashOf } from '../../core/names.ts';
-import type { ApiObject } from '../controlplane/api.ts';
+import { type ApiObject, EGRESS_IPS } from '../controlplane/api.ts';
 import type { KubeObject } from './watched.ts';
 
 export type Labels = Readonly<Record<string, string>>;
@@ -28,7 +28,7 @@ export interface KubeEvent extends KubeObject {
   };
 }
 
-export const egressIPs = '/apis/k8s.ovn.org/v1/egressips';
+export const egressIPs = EGRESS_IPS;
 export const nodes = '/api/v1/nodes';
 export const events = '/apis/events.k8s.io/v1/namespaces/default/events';
 export const assignable = 'k8s.ovn.org/egress-assignable';

@@ -79,6 +79,8 @@ export function openApi(address: ApiAddress, idleMs = 30_000): Api {
   };
 }
 
+export const EGRESS_IPS: string = '/apis/k8s.ovn.org/v1/egressips';
+
 /** The path of an object; the plural is derived from its kind. */
 export function pathOf(object: ApiObject): string {
   const { apiVersion, kind, metadata } = object;

@@ -1,7 +1,6 @@
 /** Waits for the API server, which loads changed admission policies only once a second. */
 import { randomUUID } from 'node:crypto';
-import { egressIPs } from '../cluster/objects.ts';
-import type { Api } from './api.ts';
+import { type Api, EGRESS_IPS } from './api.ts';
 import { eventually, MAX_WAIT_MS } from './wait.ts';
 
 const apiVersion = 'admissionregistration.k8s.io/v1';
@@ -54,7 +53,7 @@ async function untilMutatingApply(api: Api): Promise<void> {
   const bindings = await api.call('GET', `/apis/${version}/mutatingadmissionpolicybindings`);
   // A server without a binding is spared the wait. Ours stays, so that a removal is awaited too.
   if (bindings.status === 404 || bindings.body.items?.length === 0) return;
-  if ((await api.call('GET', `${egressIPs}?limit=1`)).status === 404) return;
+  if ((await api.call('GET', `${EGRESS_IPS}?limit=1`)).status === 404) return;
   const missingField = randomUUID();
   const expression = `[JSONPatch{op: 'remove', path: '/${missingField}'}]`;
   await api.apply({
@@ -74,7 +73,7 @@ async function untilMutatingApply(api: Api): Promise<void> {
     spec: bindingFor(missingField),
   });
   const trial = { apiVersion: 'k8s.ovn.org/v1', kind: 'EgressIP' };
-  await untilRefused(api, egressIPs, trial, missingField);
+  await untilRefused(api, EGRESS_IPS, trial, missingField);
 }
 
 /**

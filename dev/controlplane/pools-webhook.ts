@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { egressIPObject, egressIPs } from '../cluster/objects.ts';
+import { EGRESS_IPS } from './api.ts';
 import { type Child, newChild } from './child.ts';
 import type { ControlPlane } from './controlplane.ts';
 import { repository } from './go-module.ts';
@@ -181,11 +181,16 @@ export class PoolsWebhook {
 
   /** The trial has no address, which only the webhook denies. */
   async #untilCreation(expected: RegExp): Promise<void> {
-    const trial = egressIPObject('trial-of-the-webhook', []);
+    const trial = {
+      apiVersion: 'k8s.ovn.org/v1',
+      kind: 'EgressIP',
+      metadata: { name: 'trial-of-the-webhook' },
+      spec: { egressIPs: [], namespaceSelector: {} },
+    };
     let message = '';
     const waiting = { withinMs: MAX_WAIT_MS, everyMs: 50, detail: () => `: ${message}` };
     await eventually(`a creation is answered with ${expected}`, waiting, async () => {
-      const { body } = await this.#plane.api.call('POST', `${egressIPs}?dryRun=All`, trial);
+      const { body } = await this.#plane.api.call('POST', `${EGRESS_IPS}?dryRun=All`, trial);
       message = String(body?.message);
       return expected.test(message);
     });
