@@ -4,6 +4,7 @@ import { configTopic } from './events/apis.ts';
 import type { BgpConfig, ObservedStatus } from './events/bgp.ts';
 import { canonicalJson } from './json.ts';
 import { hashOf } from './names.ts';
+import { Instruction } from './shell.ts';
 
 /** frr-k8s reloads FRR 3 s after a change. An overloaded node has needed 54 s. */
 export const MAX_RELOAD_MS: number = 60_000;
@@ -58,10 +59,15 @@ const consentCommand = (config: BgpConfig, consent: Consent): string =>
 
 /** What the administrator can do about a rollout that is stopped or held. */
 export const waysOut = (config: BgpConfig, takesLastPath: boolean): string =>
-  `to undo the edit, apply the last config that worked; ${wayOn(config, takesLastPath)}`;
+  `to undo the edit, apply the last config that worked; ${String(wayOn(config, takesLastPath))}`;
 
-export function wayOn(config: BgpConfig, takesLastPath: boolean): string {
+export function wayOn(config: BgpConfig, takesLastPath: boolean): Instruction {
   const risk = takesLastPath ? ' and interrupt the last path' : '';
   const command = consentCommand(config, takesLastPath ? 'last-path' : 'continue');
-  return `to go on${risk}, run: ${command}`;
+  return new Instruction(`to go on${risk}, run: `, command);
 }
+
+export const waysOn = (config: BgpConfig): readonly Instruction[] => [
+  wayOn(config, false),
+  wayOn(config, true),
+];

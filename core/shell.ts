@@ -4,15 +4,48 @@
 export const shellWord = (text: string): string =>
   /^[\w./][\w./:=@,-]*$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 
-/** Punctuation at the end of a word shows that the sentence goes on, except in `2001:db8::`. */
-const PLAIN_WORD: string = String.raw`[\w./:=@,-]+(?<=[^.:,]|\w::)`;
-const QUOTED_WORD: string = String.raw`'[^']*'(?:\\''[^']*')*`;
-const COMMAND: string = `(?:kubectl|oc|sluice)(?: (?:${PLAIN_WORD}|${QUOTED_WORD}))+`;
-const INTRODUCTION: string = String.raw`: |\b(?:[Ss]ee|[Rr]un) `;
-const LAST_COMMAND: RegExp = new RegExp(`(?<=${INTRODUCTION})${COMMAND}(?: && ${COMMAND})*$`);
+/** A sentence that ends with a command. Templates and JSON take it as one text. */
+export class Instruction {
+  /** The words before the command: `to move them, run: `. */
+  readonly lead: string;
+  readonly command: string;
 
-/** Returns the command with which the text ends, or ''. */
-export const lastCommandOf = (text: string): string => LAST_COMMAND.exec(text)?.[0] ?? '';
+  constructor(lead: string, command: string) {
+    this.lead = lead;
+    this.command = command;
+  }
+
+  toString(): string {
+    return this.lead + this.command;
+  }
+
+  toJSON(): string {
+    return this.toString();
+  }
+}
+
+/** What a person can do. Only the command of an `Instruction` is offered for copying. */
+export type Advice = string | Instruction;
+
+export const see = (command: string): Instruction => new Instruction('see ', command);
+
+export const RUN_CHECK: Instruction = new Instruction('run ', 'sluice check');
+
+/** Changes the words, and keeps the command. */
+export const reworded = (advice: Advice, change: (text: string) => string): Advice =>
+  typeof advice === 'string'
+    ? change(advice)
+    : new Instruction(change(advice.lead), advice.command);
+
+export const prefixed = (start: string, advice: Advice): Advice =>
+  reworded(advice, (text) => start + text);
+
+/**
+ * The log keeps a message as text, which may quote anybody. So it offers a command only if it ends
+ * with one of the `offers` that Sluice would make now.
+ */
+export const offerIn = (message: string, offers: readonly Advice[]): Instruction | undefined =>
+  offers.filter((one) => one instanceof Instruction).find((one) => message.endsWith(String(one)));
 
 /** The words of a command that a person must replace, such as `NODE`. No object has such a name. */
 export const placeholdersIn = (command: string): readonly string[] => [
@@ -20,18 +53,9 @@ export const placeholdersIn = (command: string): readonly string[] => [
 ];
 
 /** A full stop after a command would be copied with it. */
-export const withFullStop = (text: string): string => (lastCommandOf(text) ? text : `${text}.`);
+export const withFullStop = (advice: Advice): Advice =>
+  typeof advice === 'string' ? `${advice}.` : advice;
 
 /** A spec may list any text as an address. One that would be read as an option is left out. */
 export const whyCommand = (egressIP: string, address: string): string =>
   `sluice why ${egressIP}${address.startsWith('-') ? '' : ` ${shellWord(address)}`}`;
-
-/** Returns the text before its last clause, and that clause if it ends with a command. */
-export function splitAtOffer(text: string): readonly [before: string, offer: string] {
-  const command = lastCommandOf(text);
-  if (command === '') return [text, ''];
-  const introduction = text.slice(0, -command.length).trimEnd();
-  const [, before] = /^(.*)[;:.] /s.exec(introduction) ?? [];
-  if (before === undefined) return ['', text];
-  return [before, text.slice(before.length + '; '.length)];
-}

@@ -6,7 +6,7 @@ import { CLUSTER_UDN, PRIMARY_UDN } from '../../core/annotations.ts';
 import { parseJson, property } from '../../core/json.ts';
 import { labelSelectorOf } from '../../core/kube-object.ts';
 import { compile } from '../../core/selector.ts';
-import { shellWord } from '../../core/shell.ts';
+import { type Advice, Instruction, shellWord } from '../../core/shell.ts';
 import { cudnOf } from '../../services/bgp/networks/network-owners.ts';
 import type { State } from '../../services/bgp/state/state.ts';
 import { LabelIndex } from '../../services/watcher/selection/by-label.ts';
@@ -18,7 +18,7 @@ export interface UnpreparedNamespace {
   readonly name: string;
   readonly network: string;
   /** Half a sentence that begins with a verb. */
-  readonly remedy: string;
+  readonly remedy: Advice;
 }
 
 const creationOf = (name: string): string =>
@@ -30,7 +30,7 @@ export const unpreparedNamespaces = (snapshot: Snapshot): readonly UnpreparedNam
 ];
 
 /** The remedy, if such a namespace fails this network of a routing; else undefined. */
-export function primaryLabelRemedy(state: State, network: string): string | undefined {
+export function primaryLabelRemedy(state: State, network: string): Advice | undefined {
   const object = state.object('ClusterUserDefinedNetwork', cudnOf({ network }));
   const created = object?.conditions.find(({ type }) => type === 'NetworkCreated');
   if (created?.status !== 'False') return undefined;
@@ -49,7 +49,10 @@ function inOwnNetworks(state: State): readonly UnpreparedNamespace[] {
     .filter(({ network, primary, deleting }) => !primary && !deleting && networks.has(network))
     .map(({ name, network }) => {
       const command = `kubectl label namespace ${shellWord(name)} ${CLUSTER_UDN}-`;
-      const remedy = `${creationOf(name)}, or take it out of the network: ${command}`;
+      const remedy = new Instruction(
+        `${creationOf(name)}, or take it out of the network: `,
+        command,
+      );
       return { name, network, remedy };
     });
 }

@@ -40,5 +40,5 @@ export function forwardingFindings(
   const [first, ...others] = warnings.filter(({ reason }) => reason === 'ForwardingOff');
   if (first === undefined) return [];
   const more = others.length === 0 ? '' : `; sluice status --direct lists ${others.length} more`;
-  return [warning(FORWARDING, first.message + more, first.advice)];
+  return [warning(FORWARDING, first.message + more, String(first.advice))];
 }

@@ -1,7 +1,7 @@
 /** Addresses that are not where they belong. */
 import type { RefusalReason } from '../../core/events/decision.ts';
 import { count } from '../../core/sentences.ts';
-import { whyCommand } from '../../core/shell.ts';
+import { see, whyCommand } from '../../core/shell.ts';
 import type { EgressIPState } from '../../services/assigner/state/entities.ts';
 import {
   type AddressStatus,
@@ -50,7 +50,7 @@ export function addressProblems(snapshot: Snapshot): readonly Problem[] {
       const cause = `the status of ${name} has entries that Sluice has not decided`;
       const sinceMs = snapshot.latest('assigner', 'egressip', name)?.atMs ?? 0;
       const nodes = others.map(({ node }) => node);
-      const remedy = `see sluice history ${name}`;
+      const remedy = see(`sluice history ${name}`);
       problems.push({ kind: UNRELEASED, ...about, cause, remedy, nodes, sinceMs });
     }
     if (areFine) continue;
@@ -67,7 +67,7 @@ export function addressProblems(snapshot: Snapshot): readonly Problem[] {
         briefCause: reason,
         sharedCause: reason,
         ...originOf(snapshot, egressIP, address, status),
-        remedy: `see ${whyCommand(name, address)}`,
+        remedy: see(whyCommand(name, address)),
         explainedAt: `egressip/${name}/${address}`,
         nodes: [...new Set([status.decided, status.actual])].filter((node) => node !== ''),
         ...(kind.passes && { sinceMs: status.decidedMs }),

@@ -1,6 +1,7 @@
 /** Assist: selectors from which Sluice cannot withhold a node. */
 import { adviceOnLine, describeMissingLine } from '../../core/avoid-advice.ts';
 import { count } from '../../core/sentences.ts';
+import type { Advice } from '../../core/shell.ts';
 import { lacksLine } from '../../services/assigner/assist/unsteerable.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { isWithoutSluice } from '../status.ts';
@@ -14,7 +15,7 @@ export const LACKS_AVOID_LINE: Kind = {
   headline: (number) => `${count(number, 'EgressIP')} that assist cannot move`,
 };
 
-export const missingLine = (name: string, remedy: string): Problem => ({
+export const missingLine = (name: string, remedy: Advice): Problem => ({
   kind: LACKS_AVOID_LINE,
   object: `egressip/${name}`,
   egressIPs: [name],

@@ -1,6 +1,7 @@
 /** What is wrong with ranges and claims. What a tenant can cause is only a warning. */
 import { claimKey, egressIPNameOf, textOfClaimKey } from '../../core/events/claims.ts';
 import { count, list } from '../../core/sentences.ts';
+import { Instruction } from '../../core/shell.ts';
 import type { Snapshot } from '../snapshot.ts';
 import {
   claimObject,
@@ -109,8 +110,10 @@ const outlivingOf = (snapshot: Snapshot, nowMs: number): readonly Problem[] =>
     const harm = `any namespace named ${owner.namespace} leaves with ${list(egressIP.addresses)}`;
     const cause =
       `${name} outlives claim ${textOfClaimKey(key)}, ` + `so ${harm}${failure && ` (${failure})`}`;
-    const remedy =
+    const remedy = new Instruction(
       `${isOn ? 'let Sluice write' : 'switch claims on'}, ` +
-      `or release its pods (docs/guide/egress-ip.md) and run: kubectl delete egressip ${name}`;
+        'or release its pods (docs/guide/egress-ip.md) and run: ',
+      `kubectl delete egressip ${name}`,
+    );
     return { kind: OUTLIVES, object: `egressip/${name}`, cause, remedy, egressIPs: [name] };
   });

@@ -1,6 +1,7 @@
 /** Components of Sluice that do not work, and why the log may be out of date. */
 import type { ServiceName, StoredEvent } from '../../core/events/event.ts';
 import { count, moment } from '../../core/sentences.ts';
+import { see } from '../../core/shell.ts';
 import type { RefusedPods } from '../../core/undefined-request.ts';
 import { ISOLATED, isolationOf, unconfirmedOf } from '../account.ts';
 import type { Snapshot } from '../snapshot.ts';
@@ -53,7 +54,7 @@ export function componentProblems(
   nowMs: number,
   { all = [], unconfirmed: given = '', faultyStreams = [] }: Health,
 ): readonly Problem[] {
-  const remedy = 'see sluice check';
+  const remedy = see('sluice check');
   const unconfirmed = given || unconfirmedOf(snapshot);
   const last = all.length === 0 ? new Map() : lastEventsOf(snapshot);
   const problems = all.flatMap((one): readonly Problem[] => {

@@ -1,6 +1,7 @@
 /** Nodes that cannot host addresses, that are about to go down, or that are hard to probe. */
 import { meanings } from '../../core/node-conditions.ts';
 import { count } from '../../core/sentences.ts';
+import { type Advice, Instruction } from '../../core/shell.ts';
 import { impairedNodes, maintenanceOf } from '../nodes.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { isHostSilent } from '../status.ts';
@@ -40,7 +41,7 @@ const kindsByMeaning = {
   working: UNUSABLE,
 } as const;
 
-const about = (kind: Kind, node: string, cause: string, remedy?: string): Problem => ({
+const about = (kind: Kind, node: string, cause: string, remedy?: Advice): Problem => ({
   kind,
   object: `node/${node}`,
   nodes: [node],
@@ -51,9 +52,10 @@ const about = (kind: Kind, node: string, cause: string, remedy?: string): Proble
 export const nodeProblems = (snapshot: Snapshot): readonly Problem[] => [
   ...conditionProblems(snapshot),
   ...maintenanceProblems(snapshot),
-  ...labelReports(snapshot).map(({ node, text, fine }) =>
-    about(fine ? RELABELLED : LABEL_FAILS, node, text),
-  ),
+  ...labelReports(snapshot).map(({ node, text, fine, offer }) => ({
+    ...about(fine ? RELABELLED : LABEL_FAILS, node, text),
+    ...(offer && { offer }),
+  })),
 ];
 
 function conditionProblems(snapshot: Snapshot): readonly Problem[] {
@@ -66,7 +68,10 @@ function conditionProblems(snapshot: Snapshot): readonly Problem[] {
 function maintenanceProblems(snapshot: Snapshot): readonly Problem[] {
   return maintenanceOf(snapshot).map(({ node, state, addresses }) => {
     const cause = `${node} is ${state}, but still has ${count(addresses, 'address', 'addresses')}`;
-    const remedy = `set config.SLUICE_DRAIN_ON=cordon in the chart, or run: sluice drain ${node}`;
+    const remedy = new Instruction(
+      'set config.SLUICE_DRAIN_ON=cordon in the chart, or run: ',
+      `sluice drain ${node}`,
+    );
     return state === 'drained'
       ? about(DRAINING, node, cause)
       : about(CORDONED, node, `${cause}: a cordon moves no address`, remedy);

@@ -1,5 +1,6 @@
 /** EgressIPs whose selectors are doubtful, or that hinder the cluster manager of OVN-Kubernetes. */
 import { count } from '../../core/sentences.ts';
+import { see } from '../../core/shell.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { builtInProblems } from '../built-in/built-in.ts';
 import { hasNamespaces, selectionReportOf } from '../why/selections.ts';
@@ -44,7 +45,7 @@ function uncheckedSelectors({ assigner }: Snapshot, because: string): readonly P
   const egressIPs = [...assigner.egressIPs.keys()];
   const cause = `not checked: ${because}`;
   return [
-    { kind: UNCHECKED, object: 'component/watcher', egressIPs, cause, remedy: 'see sluice check' },
+    { kind: UNCHECKED, object: 'component/watcher', egressIPs, cause, remedy: see('sluice check') },
   ];
 }
 

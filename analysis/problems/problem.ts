@@ -1,4 +1,5 @@
 /** What a problem is, and what each kind of problem means for the verdict. */
+import type { Advice, Instruction } from '../../core/shell.ts';
 
 /** A problem gives exit code 1 and a red headline. A warning does not. */
 export type Severity = 'problem' | 'warning';
@@ -61,7 +62,9 @@ export interface Problem {
   /** The object at fault. If that has a problem with itself as `root`, they are one entry. */
   readonly root?: string;
   /** What a person can do: half a sentence that begins with a verb; absent = ask `why`. */
-  readonly remedy?: string;
+  readonly remedy?: Advice;
+  /** The last clause of `cause`, where that is a message which ends with a command. */
+  readonly offer?: Instruction;
   /** Where the remedy only refers to `sluice why`: the place of that answer on the map. */
   readonly explainedAt?: string;
   /** The EgressIPs and nodes that it concerns, for commands that are asked about some. */

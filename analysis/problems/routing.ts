@@ -3,11 +3,13 @@ import { isProblemWhenTrue, isWarning } from '../../core/conditions.ts';
 import { configTopic, routingTopic } from '../../core/events/apis.ts';
 import type { Condition } from '../../core/events/bgp.ts';
 import { count, list } from '../../core/sentences.ts';
+import { reworded, see } from '../../core/shell.ts';
 import {
   adviceOn,
   type ConfigView,
   configView,
   mainCondition,
+  offerOf,
   type ResourceStatus,
   type RoutingView,
   routingViews,
@@ -93,6 +95,7 @@ function statusProblems(
   const isConfig = object.startsWith(`${configTopic(status)}/`);
   const problemOf = (kind: Kind, state: string, condition: Condition | undefined): Problem => {
     const advice = condition ? adviceOn(condition, snapshot.bgp, status) : '';
+    const offer = condition && offerOf(condition, snapshot.bgp, status);
     const isExplained =
       rootReasons.includes(condition?.reason ?? '') ||
       (kind.severity === 'problem' && hasNoSession(status));
@@ -102,7 +105,8 @@ function statusProblems(
       cause: `${object} is ${state}${condition?.message ? `: ${condition.message}` : ''}`,
       ...(condition && { specificReason: condition.reason }),
       ...(isExplained && { root: `${configTopic(status)}/cluster` }),
-      ...(advice !== '' && { remedy: halfSentence(advice) }),
+      ...(advice !== '' && { remedy: reworded(advice, halfSentence) }),
+      ...(offer && { offer }),
       ...(sinceMs > 0 && { sinceMs }),
     };
   };
@@ -206,7 +210,7 @@ function sessionProblems(cluster: State, config: ConfigView): readonly Problem[]
           node === ''
             ? `no router node has a BGP session with ${address}`
             : `the BGP session of ${node} with ${address} is ${how}`,
-        remedy: `see sluice why ${own}`,
+        remedy: see(`sluice why ${own}`),
         explainedAt: own,
       };
     });

@@ -24,7 +24,7 @@ export async function avoidLineFindings(get: Get): Promise<readonly Finding[]> {
   if (lacking.length === 0) return [ok(CHECK, 'no pool of several nodes lacks a line for assist')];
   const named = lacking
     .slice(0, MAX_NAMED)
-    .map((one) => warning(CHECK, describeMissingLine(one.name), adviceOnLine(one)));
+    .map((one) => warning(CHECK, describeMissingLine(one.name), String(adviceOnLine(one))));
   const rest = lacking.length - MAX_NAMED;
   if (rest <= 0) return named;
   const detail = `the same holds for ${count(rest, 'more EgressIP')}`;

@@ -15,5 +15,5 @@ export async function refusedPodFindings(get: Get, nowMs: number): Promise<reado
   const { items, failure } = await listAll(get, EGRESSIPS, ({ metadata }) => metadata.name);
   if (failure !== undefined) return [unread(REFUSED_PODS, failure)];
   const problems = refusedPodProblems({ requests, existing: new Set(items) }, nowMs);
-  return problems.map(({ cause, remedy = '' }) => warning(REFUSED_PODS, cause, remedy));
+  return problems.map(({ cause, remedy = '' }) => warning(REFUSED_PODS, cause, String(remedy)));
 }

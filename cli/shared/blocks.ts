@@ -1,6 +1,6 @@
 /** An answer as sentences and tables. The terminal prints these blocks, and the map draws them. */
 import { printable } from '../../core/sentences.ts';
-import { lastCommandOf } from '../../core/shell.ts';
+import type { Advice } from '../../core/shell.ts';
 import type { Block, Choice, Part, Row, Sentence, Table, Words } from './block-types.ts';
 import type { Screen } from './rows.ts';
 import { table } from './table.ts';
@@ -43,11 +43,8 @@ export const ageSince = (sinceMs: number, nowMs: number): Part => ({
   sinceMs,
 });
 
-/** Only for Sluice's own advice: a tenant's text must never be offered as a command. */
-export function remedyWords(remedy: string): Words {
-  const last = lastCommandOf(remedy);
-  return last === '' ? remedy : [remedy.slice(0, -last.length), command(last)];
-}
+export const remedyWords = (remedy: Advice): Words =>
+  typeof remedy === 'string' ? remedy : [remedy.lead, command(remedy.command)];
 
 const flat = (all: Words): readonly Part[] =>
   typeof all === 'string' || 'kind' in all ? [all] : all.flatMap(flat);

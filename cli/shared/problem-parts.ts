@@ -1,6 +1,5 @@
 /** The words of a problem in parts, so that the map finds no command or link in a sentence. */
 import { type Problem, type ProblemRecord, problemRecord } from '../../analysis/problems.ts';
-import { splitAtOffer } from '../../core/shell.ts';
 import { type Part, remedyWords, sentence, type Words } from './blocks.ts';
 
 export interface ProblemParts {
@@ -22,8 +21,8 @@ const partsIn = (all: Words): readonly Part[] => sentence(all).parts;
 /** `text` replaces its cause, as on a card for several problems. */
 export function partsOf(problem: Problem, text: string = problem.cause): ProblemParts {
   const { kind, object, remedy } = problem;
-  // The cause of an EgressIP or a claim may end with a tenant's text, which is never a command.
-  const [cause, offer] = object.startsWith('egressip') ? [text, ''] : splitAtOffer(text);
+  const offer = (text === problem.cause && problem.offer) || '';
+  const cause = offer === '' ? text : text.slice(0, -`; ${String(offer)}`.length);
   const explainedAt = remedy === undefined ? object : problem.explainedAt;
   const action = problem.explainedAt === undefined ? (remedy ?? kind.remedy ?? '') : '';
   return {

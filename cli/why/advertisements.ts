@@ -2,6 +2,7 @@
 import { type Chain, chainsOf, faultsOf, faultText } from '../../analysis/advertisements.ts';
 import { Snapshot } from '../../analysis/snapshot.ts';
 import { didYouMean } from '../../core/names.ts';
+import { withFullStop } from '../../core/shell.ts';
 import {
   paragraphs,
   remedyWords,
@@ -41,7 +42,7 @@ export async function whyAdvertisements(
     const rows = links.map(({ link, state, detail }) => row([link, state, detail]));
     const details = tableBlocks({ heads: ['LINK', 'STATE', 'DETAIL'], rows });
     const steps = advice.map((step) =>
-      sentence(words`What to do: ${remedyWords(step)}.`, 'advice'),
+      sentence(words`What to do: ${remedyWords(withFullStop(step))}`, 'advice'),
     );
     const head = sentence(`${summary}.`, broken ? 'bad' : 'answer');
     writeBlocks(terminal, paragraphs([head], details, steps));

@@ -59,7 +59,7 @@ export async function whyClaim(
   const objects = [`egressip/${egressIP}`, `${kind}/${target.name}`];
   const left = all.find((one) => one.kind.topic === 'CLAIMS' && objects.includes(one.object));
   if (left && !snapshot.latest('watcher', kind, target.name)?.event.kind.endsWith('Observed'))
-    throw new Failure(exit.notFine, printable(left.cause), `To do: ${left.remedy}`);
+    throw new Failure(exit.notFine, printable(left.cause), `To do: ${String(left.remedy)}`);
   const subject = (kind === 'egressipclaim' ? claimNamed : rangeNamed)(snapshot, target.name);
   const { title, view, details, fields } = subject;
   const problems = aboutEgressIPs(all, new Set(egressIP ? [egressIP] : []));

@@ -7,7 +7,6 @@ import { avoidLineFindings } from '../../cli/check/avoid-line.ts';
 import { AVOID, DRAIN } from '../../core/annotations.ts';
 import { EGRESSIPS, NODES } from '../../core/kinds.ts';
 import type { KubeAnswer } from '../../core/ports.ts';
-import { lastCommandOf } from '../../core/shell.ts';
 import { egressIPObject, nodeObject } from '../../dev/cluster/objects.ts';
 import { assistWorld, select, startBoth } from '../worlds/assist.ts';
 import type { World } from '../worlds/world.ts';
@@ -74,7 +73,7 @@ describe('a selector without the line for assist', () => {
         assert.match(answer, NAMED);
         assert.match(answer, /kubectl patch egressip web --type=json -p '\S+'( |$)/);
       }
-      const [, patch = ''] = /-p '(.*)'$/.exec(lastCommandOf(await check())) ?? [];
+      const [, patch = ''] = /-p '(.*)'$/.exec(await check()) ?? [];
       const contentType = 'application/json-patch+json';
       world.cluster.action({ method: 'PATCH', path: WEB, contentType, body: JSON.parse(patch) });
       assert.deepEqual(await world.requestsWithin(20_000), []);

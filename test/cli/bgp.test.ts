@@ -215,7 +215,7 @@ describe('sluice why cudnbgprouting/NAME', () => {
 
   it('gives advice that fits the namespace of frr-k8s and the platform', () => {
     const advice = (reason: string, cluster: typeof openShift): string =>
-      adviceOn({ type: 'Any', status: 'False', reason, message: '' }, cluster as State);
+      String(adviceOn({ type: 'Any', status: 'False', reason, message: '' }, cluster as State));
     const upstream = { frrNamespace: 'frr', isUpstream: true };
     assert.match(advice('WaitingForFRR', upstream), /set SLUICE_FRR_NAMESPACE\..*-n frr get pods/);
     assert.match(advice('SessionsDown', upstream), /-n frr exec/);
@@ -225,7 +225,7 @@ describe('sluice why cudnbgprouting/NAME', () => {
 
   it('gives advice on problems with AWS, also on conditions that are bad when True', () => {
     const advice = (type: string, status: 'True' | 'False', reason: string): string =>
-      adviceOn({ type, status, reason, message: '' }, openShift as State);
+      String(adviceOn({ type, status, reason, message: '' }, openShift as State));
     assert.match(advice('NodeInventoryComplete', 'False', 'NodesIncomplete'), /providerID/);
     assert.match(advice('CleanupBlocked', 'True', 'AWSReconcileFailed'), /IAM role/);
     assert.equal(advice('ZonesCovered', 'True', 'Covered'), '');

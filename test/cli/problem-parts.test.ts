@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import type { Problem } from '../../analysis/problems.ts';
 import { command } from '../../cli/shared/blocks.ts';
 import { partsOf } from '../../cli/shared/problem-parts.ts';
+import { Instruction } from '../../core/shell.ts';
 
 const kind = { reason: 'Any', severity: 'problem', topic: 'BGP', headline: () => '' } as const;
 const CONSENT = 'kubectl annotate node a go=on';
@@ -11,15 +12,17 @@ const problem: Problem = { kind, object: 'node/a', cause: offering };
 
 describe('the parts of a problem', () => {
   it('have the command of the remedy, and apart from it the one that the cause offers', () => {
-    assert.deepEqual(partsOf({ ...problem, remedy: 'run: sluice drain a' }), {
+    const remedy = new Instruction('run: ', 'sluice drain a');
+    const offer = new Instruction('to go on, run: ', CONSENT);
+    assert.deepEqual(partsOf({ ...problem, remedy, offer }), {
       cause: ['it has stopped'],
       remedy: ['run: ', command('sluice drain a')],
       offer: ['to go on, run: ', command(CONSENT)],
     });
   });
 
-  it("offer no command in a cause that may end with a tenant's text", () => {
-    for (const object of ['egressip/web', 'egressipclaim/team:web']) {
+  it('offer no command in a cause that only quotes one, as of a tenant or a webhook', () => {
+    for (const object of ['egressip/web', 'egressipclaim/team:web', 'bgprouting/prod', 'node/a']) {
       const { cause, offer } = partsOf({ ...problem, object });
       assert.deepEqual([cause, offer], [[offering], []]);
     }

@@ -1,4 +1,5 @@
 /** The result of checking one link between a RouteAdvertisements and the neighbors. */
+import type { Advice } from '../../../core/shell.ts';
 
 /** The messages of other programs are cut to this length. */
 export const MAX_MESSAGE: number = 400;
@@ -8,7 +9,7 @@ export interface Fault {
   readonly state: 'broken' | 'degraded';
   readonly reason: string;
   readonly detail: string;
-  readonly remedy: string;
+  readonly remedy: Advice;
   readonly nodes?: readonly string[];
   /** The prefixes that are known to have no path left; absent = the fault concerns all. */
   readonly lost?: readonly string[];

@@ -1,6 +1,7 @@
 /** Assist: an EgressIP whose selector still matches a node that Sluice withholds. */
 import { adviceOnLine, describeMissingLine } from '../../../core/avoid-advice.ts';
 import { BUILT_IN } from '../../../core/sentences.ts';
+import { type Advice, Instruction, prefixed } from '../../../core/shell.ts';
 import type { EgressIPState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
 
@@ -18,16 +19,18 @@ export function lacksLine(state: State, egressIP: EgressIPState): boolean {
 }
 
 /** Why no label moves the addresses of the EgressIP, and the remedy; or ''. */
-export function describeUnsteerable(state: State, egressIP: EgressIPState): string {
+export function describeUnsteerable(state: State, egressIP: EgressIPState): Advice {
   const { name, own, observed } = egressIP;
   if (observed === undefined || !isUnsteerable(state, egressIP)) return '';
   const cannot = `Sluice cannot move EgressIP ${name}`;
   if (state.reading === undefined)
-    return (
+    return new Instruction(
       `${cannot} if ${BUILT_IN} obeys selectors, and the CRD of EgressIP does not show ` +
-      'whether it does. Run sluice check'
+        'whether it does. Run ',
+      'sluice check',
     );
-  if (lacksLine(state, egressIP)) return `${describeMissingLine(name)}; ${adviceOnLine(observed)}`;
+  if (lacksLine(state, egressIP))
+    return prefixed(`${describeMissingLine(name)}; `, adviceOnLine(observed));
   if (own?.selector.problem !== undefined) return `${cannot}, because its selector is invalid`;
   // The line of a claim is on its way.
   if (observed.claim !== undefined && (egressIP.group?.matching ?? 0) > 1) return '';

@@ -3,6 +3,7 @@ import { ADVERTISE, ADVERTISED, isOptedIn, NETWORK_REF } from '../../../core/ann
 import type { BgpRouting, ManagedObject, ResolvedNetwork } from '../../../core/events/bgp.ts';
 import { parseJson, property, textOf } from '../../../core/json.ts';
 import { networkSubnetsOf } from '../../../core/routing/networks.ts';
+import { Instruction } from '../../../core/shell.ts';
 import { advertisementsOfReferences } from './reference-advertisements.ts';
 import { bySeniority } from './network-owners.ts';
 import { Subnets } from '../state/overlap.ts';
@@ -51,7 +52,7 @@ function resolvedOf({ name, uid, spec }: ManagedObject): ResolvedNetwork {
 }
 
 function problemOf(network: ManagedObject): Problem | undefined {
-  const { name, uid, labels, deleting } = network;
+  const { name, labels, deleting } = network;
   const { role, topology } = resolvedOf(network);
   if (deleting) return { reason: 'NetworkDeleting', message: `${name} is being deleted` };
   if (role !== 'Primary' || (topology !== 'Layer2' && topology !== 'Layer3')) {
@@ -64,13 +65,14 @@ function problemOf(network: ManagedObject): Problem | undefined {
     return { reason: 'ConflictingAdvertisement', message };
   }
   if (isOptedIn(network)) return undefined;
-  const label = `${NETWORK_REF}=${uid}`;
-  const command = `kubectl label --overwrite clusteruserdefinednetwork ${name} ${label}`;
-  return {
-    reason: 'OptInRequired',
-    message: `the administrator of ${name} must agree: ${command}`,
-  };
+  return { reason: 'OptInRequired', message: String(optIn(network)) };
 }
+
+export const optIn = ({ name, uid }: ManagedObject): Instruction =>
+  new Instruction(
+    `the administrator of ${name} must agree: `,
+    `kubectl label --overwrite clusteruserdefinednetwork ${name} ${NETWORK_REF}=${uid}`,
+  );
 
 function conflictOf(
   { name, uid }: ManagedObject,

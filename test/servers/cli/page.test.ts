@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { remedyWords, sentence } from '../../../cli/shared/blocks.ts';
 import type { Browser, Page } from 'playwright-core';
+import { Instruction } from '../../../core/shell.ts';
 import { claimObject, rangeObject, untilClaim } from '../../../dev/cluster/claim-objects.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
 import { finish, start } from '../../cli/process.ts';
@@ -247,7 +248,7 @@ describeInBrowser('the page of sluice ui', function () {
     await card.waitFor({ state: 'detached' });
 
     const commands = ['kubectl get pods', "kubectl exec POD -- vtysh -c 'show bgp summary'"];
-    const advice = commands.map((command) => `See: ${command}`);
+    const advice = commands.map((command) => new Instruction('See: ', command));
     const json = { blocks: advice.map((text) => sentence(remedyWords(text), 'advice')) };
     await page.route('**/api/why?*', (route) => route.fulfill({ json }));
     await visit('on=cudnbgpconfig/cluster');

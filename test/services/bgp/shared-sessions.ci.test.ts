@@ -82,7 +82,10 @@ async function apply(cluster: BgpBench, object: Manifest, minutes = 10): Promise
 
 async function verdictOn({ log, nowMs }: BgpBench, object: Manifest): Promise<string> {
   const { code, problems } = await planned(log, nowMs, [object]);
-  return [code, ...problems.map((one) => `${one.reason}: ${one.cause}; ${one.remedy}`)].join('\n');
+  return [
+    code,
+    ...problems.map((one) => `${one.reason}: ${one.cause}; ${String(one.remedy)}`),
+  ].join('\n');
 }
 
 async function statusOf({ log, nowMs }: BgpBench) {
