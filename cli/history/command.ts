@@ -10,7 +10,7 @@ import {
 import { exit, Failure } from '../shared/failure.ts';
 import { withNamespace } from '../shared/object-name.ts';
 import { output, type Terminal } from '../shared/terminal.ts';
-import { sinceOf } from '../shared/time.ts';
+import { sinceOf, untilOf } from '../shared/time.ts';
 import type { HistoryAsk } from './at.ts';
 
 export const history = (terminal: Terminal): CommandSpec => ({
@@ -32,7 +32,7 @@ export const history = (terminal: Terminal): CommandSpec => ({
   ],
   options: [
     { flags: '--since <time>', description: 'start at: 90s, 1h30m, 2d (ago) or a time (UTC)' },
-    { flags: '--until <time>', description: 'end before this time; same forms as --since' },
+    { flags: '--until <time>', description: 'end before this time; as --since, or now' },
     { flags: '--at <time>', description: 'show the state at this time; same forms as --since' },
     {
       flags: '--from <file...>',
@@ -62,7 +62,7 @@ export const history = (terminal: Terminal): CommandSpec => ({
     const ask = {
       target: targetOf(operand),
       sinceMs: sinceOf(options['since'], nowMs),
-      untilMs: sinceOf(options['until'], nowMs, '--until'),
+      untilMs: untilOf(options['until'], nowMs),
       atMs: sinceOf(options['at'], nowMs, '--at'),
       output: options['output'] === 'json' ? 'json' : 'text',
       settings: settingsOf(options),

@@ -103,6 +103,13 @@ export function sinceOf(text: unknown, nowMs: number, option = '--since'): numbe
   );
 }
 
+/** The option `--until`. A period that reaches the present has no end, which is Infinity. */
+export function untilOf(text: unknown, nowMs: number): number | undefined {
+  if (typeof text !== 'string') return undefined;
+  const isOpen = text.trim() === 'now' || (parseSince(text.trim(), nowMs) ?? 0) >= nowMs;
+  return isOpen ? Infinity : sinceOf(text, nowMs, '--until');
+}
+
 /** An option such as `--timeout 90s`. Throws Failure 64. */
 export function durationOf(option: string, text: unknown): number {
   const durationMs = parseDuration(String(text));

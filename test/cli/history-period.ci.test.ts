@@ -164,6 +164,12 @@ describe('the history of an address, for a period', () => {
     assert.match(out, /^2026-03-01\n09:10:00.000 .*zone=pci.*\n$/);
   });
 
+  it('has no end if that is now or in the future', async () => {
+    for (const end of ['now', timeOf(59), '2026-04-01'])
+      assert.deepEqual(await answerTo(`--until ${end}`), await answerTo(''), end);
+    assert.match((await history(`${ADDRESS} --since 2026-04-01`)).err, /is in the future/);
+  });
+
   it('refuses a period that is empty, or that has no target', async () => {
     for (const words of [`${ADDRESS} ${between(5, 5)}`, `${ADDRESS} --at 1m --until 1m`]) {
       const { code, err } = await history(words);
