@@ -16,3 +16,20 @@ export const trusting = <Given extends Authorities>(ca: Given | undefined): Trus
   ...(ca !== undefined && { ca }),
   allowPartialTrustChain: true,
 });
+
+/** What `openssl x509 -addtrust clientAuth` appends to a certificate, in DER. */
+const TRUST_FOR_CLIENTS: Buffer = Buffer.from('300c300a06082b06010505070302', 'hex');
+
+/**
+ * The same for a server, from PEM. A server of Node ignores `allowPartialTrustChain`, so each
+ * certificate itself says that it is trusted.
+ */
+export function trustingClients(pem: string): Trust {
+  const blocks = pem.matchAll(/-----BEGIN CERTIFICATE-----([^-]*)/g);
+  const ca = [...blocks].map(([, base64 = '']) => {
+    const trusted = Buffer.concat([Buffer.from(base64, 'base64'), TRUST_FOR_CLIENTS]);
+    const lines = trusted.toString('base64').replaceAll(/.{1,64}/g, '$&\n');
+    return `-----BEGIN TRUSTED CERTIFICATE-----\n${lines}-----END TRUSTED CERTIFICATE-----\n`;
+  });
+  return { ca };
+}

@@ -13,9 +13,14 @@ export type Issued = Readonly<Record<'ca.crt' | 'tls.crt' | 'tls.key', string>>;
 export class Authority {
   readonly #folder: string;
 
-  constructor(parent: string, name: string, days: number = 365) {
+  /** With an `issuer`, it is an intermediate authority. */
+  constructor(parent: string, name: string, days: number = 365, issuer?: Authority) {
     this.#folder = mkdtempSync(join(parent, 'authority-'));
-    this.#create('ca', name, days, []);
+    this.#create('ca', name, days, issuer ? issuer.#signing() : []);
+  }
+
+  #signing(): readonly string[] {
+    return ['-CA', join(this.#folder, 'ca.crt'), '-CAkey', join(this.#folder, 'ca.key')];
   }
 
   /** `names` are spelled as for OpenSSL: `DNS:shop.example`, `IP:127.0.0.1`. */
@@ -25,7 +30,7 @@ export class Authority {
       'extendedKeyUsage=serverAuth,clientAuth',
       `subjectAltName=${names.join()}`,
     ];
-    const signer = ['-CA', 'ca.crt', '-CAkey', 'ca.key'];
+    const signer = this.#signing();
     this.#create('tls', 'holder', days, [...signer, ...extensions.flatMap((x) => ['-addext', x])]);
     const read = (name: string): string => readFileSync(join(this.#folder, name), 'utf8');
     return { 'ca.crt': read('ca.crt'), 'tls.crt': read('tls.crt'), 'tls.key': read('tls.key') };
