@@ -83,3 +83,6 @@ export const livesAsRouter = (result: {
 
 export const takesNodeDown = (event: Event): boolean =>
   event.kind === 'NodeDeleted' || failuresIn(event).some(({ isSo }) => isSo);
+
+/** A watcher that returns confirms a silent agent, and reports the last sessions, within this. */
+export const MAX_FINDING_MS: number = 15_000;

@@ -113,6 +113,7 @@ class ServiceRun<State, Input, Action> {
     stats.checks = () => service.checks?.(this.#state) ?? [];
     const isSettled = (): boolean => isWhole() && this.#outbox.isStored;
     stats.assures = () => (isSettled() ? service.assures?.(this.#state) : undefined);
+    stats.isStored = isSettled;
     stats.processed.clear();
   }
 

@@ -38,6 +38,8 @@ export interface RuntimeStats {
   isReady?: () => boolean;
   refreshMetrics: () => boolean;
   assures: () => Assurance | undefined;
+  /** Whether the log has all events that the service has decided. */
+  isStored: () => boolean;
   /** The checks of the service itself, while it runs. */
   checks: () => readonly Check[];
 }
@@ -57,6 +59,7 @@ export const initialStats = (): RuntimeStats => ({
   metrics: () => [],
   refreshMetrics: () => false,
   assures: () => undefined,
+  isStored: () => false,
   checks: () => [],
 });
 

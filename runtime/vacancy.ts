@@ -1,8 +1,8 @@
 /** A time in which no replica of a service held the lease, until the service has learned of it. */
 import { once } from 'node:events';
 
-/** A handover or an ordinary restart takes less. */
-export const MAX_VACANT_MS: number = 30_000;
+/** A standby takes over sooner. */
+export const MAX_VACANT_MS: number = 5_000;
 
 export class Vacancy {
   readonly #changes = new EventTarget();

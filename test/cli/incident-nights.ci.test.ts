@@ -17,7 +17,7 @@ import { wayOf } from '../../core/ways.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { select } from '../worlds/assist.ts';
 import { keepStatus } from '../worlds/ways.ts';
-import { names, Site, type WayName } from './incident-world.ts';
+import { names, Site, type WayName, ways } from './incident-world.ts';
 import { logOf, screenAt } from './stage.ts';
 
 const MINUTE = 60_000;
@@ -481,6 +481,17 @@ describe('the morning report', () => {
       assert.deepEqual(world.events.slice(length), []);
     });
   });
+
+  for (const way of Object.keys(ways) as WayName[])
+    it(`says that a node may have died in a short restart of Sluice, in ${way}`, async () => {
+      const world = await begin(way, 'worker-1');
+      await world.stop();
+      world.prober.setReachable('worker-4', false);
+      await world.advance(20_000);
+      world.start();
+      await world.advance(MINUTE);
+      assert.match((await summaries()).join(), /^worker-4 .*may have begun up to 2\ds earlier$/);
+    });
 
   it('says when a node that flaps last failed', async () => {
     const world = await begin('a takeover');

@@ -25,12 +25,12 @@ describe('a vacancy of the lease', () => {
     return leading('two');
   }
 
-  it('is none after a first start, a handover, a crash or a restart', async () => {
+  it('is none after a first start, a handover or a crash', async () => {
     const one = await leading('one');
     await bench.pass(600_000);
     assert.equal(one.vacancy.sinceMs, undefined);
     await one.release();
-    await bench.pass(20_000);
+    await bench.pass(2_000);
     assert.equal((await leading('two')).vacancy.sinceMs, undefined);
     bench.freeze('two');
     assert.equal((await leading('three')).vacancy.sinceMs, undefined);

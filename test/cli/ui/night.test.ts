@@ -103,6 +103,18 @@ describe('the past of the map', () => {
     assert.match(summary, /^2 nodes/);
     assert.match(lastSummary, /^worker-2 was reported NotReady: 1 address moved/);
   });
+
+  it('says how much earlier such a failure may have begun, if no watcher saw it', async () => {
+    const scene = twoNodes().see(seen(node('worker-3', 3, dmz)));
+    const fail = (n: number) => scene.see(seen(node(`worker-${n}`, n, dmz, { ready: false })));
+    fail(1).publish().wait(50_000);
+    scene.see({ ...synced(), unwatchedSinceMs: scene.nowMs - 43_000 } as Fact);
+    fail(2).publish();
+    const [incident] = (await (await serve(scene)).get('/api/timeline', {})).incidents;
+    assert.match(incident.lastSummary, /^worker-2 .*\. It may have begun up to 4[34]s earlier$/);
+    assert.match(incident.summary, /\. A later part of it may have begun up to 4[34]s earlier$/);
+    assert.equal(incident.mayBeOlder, true);
+  });
 });
 
 describe('the arrival of an address', () => {

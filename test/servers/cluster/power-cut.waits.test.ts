@@ -37,7 +37,7 @@ describe('a power cut that also stops Sluice', () => {
     const { incidents, unknown } = JSON.parse(out);
     assert.equal(unknown.filter((text: string) => /no watcher was recording/.test(text)).length, 1);
     assert.deepEqual([incidents.length, incidents[0].objects], [1, ['node/one']]);
-    const [, seconds] = /may have begun up to (\d+)s earlier/.exec(incidents[0].summary) ?? [];
+    const [, seconds] = /may have begun up to ([\d.]+) ?s earlier/.exec(incidents[0].summary) ?? [];
     assert.ok(Number(seconds) * 1_000 >= backMs - cutMs, incidents[0].summary);
   });
 });
