@@ -13,6 +13,11 @@ import { hasBuiltIn, type Way } from './up-settings.ts';
 
 const pools = ['shop', 'shop', 'bank', 'bank'];
 
+/** No kubelet corrects it. */
+export const FAIL_A_NODE: string =
+  'kubectl patch node worker-1 --subresource=status --type=merge ' +
+  `-p '{"status":{"conditions":[{"type":"Ready","status":"False"}]}}'`;
+
 export interface SampleOptions {
   /** Where health servers answer; undefined = there are none. */
   readonly probePort?: number | undefined;

@@ -17,7 +17,7 @@ import {
   sluiceAlias,
   startServices,
 } from './controlplane/services.ts';
-import { createRange, createTenants, nameCluster, startSample } from './sample.ts';
+import { createRange, createTenants, FAIL_A_NODE, nameCluster, startSample } from './sample.ts';
 import { emulatorOf, hostProbesOf, type Settings, settingsOf } from './up-settings.ts';
 import { startStandIns } from './up-stand-ins.ts';
 
@@ -110,7 +110,10 @@ function announce(
 ): Promise<never> {
   for (const [name, value] of Object.entries(env)) console.log(`export ${name}='${value}'`);
   console.log(sluiceAlias);
-  if (settings.sample) say('four workers, two tenants and a range are there: examples/README.md');
+  if (settings.sample) {
+    say('four workers, two tenants and a range are there: examples/README.md');
+    say(`to fail a node, run this; with "True" it returns:\n  ${FAIL_A_NODE}`);
+  }
   say(`all components are ready; logs are in ${plane.folder}/log; Ctrl-C stops everything`);
   return interrupted;
 }
