@@ -19,7 +19,10 @@ export function viewAt(live: Live, atMs: number): Update {
 const pastOf = (live: Live, view: View, atMs: number): Update => ({
   ...view.all(atMs, false),
   components: componentsUpdate(live.componentsAt(atMs)),
-  ...(Number.isFinite(live.completeSinceMs) && { beginsMs: live.completeSinceMs }),
+  ...(Number.isFinite(live.completeSinceMs) && {
+    beginsMs: live.completeSinceMs,
+    logBeginsMs: live.logBeginsMs,
+  }),
 });
 
 /** Whether the band is red at that time, or the list of problems has more than warnings. */

@@ -3,6 +3,7 @@ import { Snapshot } from '../../analysis/snapshot.ts';
 import { compareNames } from '../../analysis/status.ts';
 import { hasNamespaces, namespacesIn } from '../../analysis/why.ts';
 import { canonicalAddress, parseAddress } from '../../core/address.ts';
+import { ZONE } from '../../core/annotations.ts';
 import type { StoredEvent } from '../../core/events/event.ts';
 import type { Node } from '../../core/events/fact.ts';
 import { topicOf } from '../../core/events/subject.ts';
@@ -48,6 +49,9 @@ export async function search(
   const matching = [
     ...objects.filter(({ title, on }) => title.includes(text) || on.split('/')[1]?.includes(text)),
     ...hostEntries(facts).filter(({ title }) => title.includes(text)),
+    ...facts.flatMap(({ event }) =>
+      event.kind === 'NodeObserved' ? zoneEntry(event.node, text) : [],
+    ),
   ];
   // A routed namespace has two facts.
   const unique = new Map(matching.map((one) => [`${one.on} ${one.title}`, one]));
@@ -139,6 +143,13 @@ function hostEntries(facts: readonly StoredEvent[]): readonly Found[] {
     const neighbors = event.config.zones.flatMap((zone) => zone.neighbors);
     return neighbors.map(({ address }) => entry(address, `${kind}/${name}`, 'BGP neighbor'));
   });
+}
+
+/** A zone has no panel, so the search offers its nodes. */
+function zoneEntry({ name, labels }: Node, text: string): Found | [] {
+  const zone = labels[ZONE];
+  if (zone?.toLowerCase().includes(text.replace(/^zone\//, '')) !== true) return [];
+  return { on: `node/${name}`, title: `zone/${zone}`, detail: `node ${name}` };
 }
 
 /** Not its host CIDRs, because they may have an egress IP for a while. */

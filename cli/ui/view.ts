@@ -36,7 +36,7 @@ const unasked = (found: VerdictUpdate): VerdictUpdate => ({
   ...found,
   fine: false,
   unasked: true,
-  headline: ['not confirmed', found.headline || 'the log shows no problem'].join(': '),
+  headline: `${found.headline || 'the log shows no problem'}; whether Sluice ran is not confirmed`,
 });
 
 function routingOf(snapshot: Snapshot): RoutingUpdate | null {

@@ -32,6 +32,8 @@ export interface Update extends Pick<MapChanges, 'goneNodes' | 'goneEgressIPs'> 
   readonly idle?: true;
   /** In a complete update of the past: the map knows the cluster from this time on. */
   readonly beginsMs?: number;
+  /** Beside it: the log begins at this time, which is earlier if the map has not read all. */
+  readonly logBeginsMs?: number;
   /** BGP routing, null where it is not used; absent = unchanged. */
   readonly routing?: RoutingUpdate | null;
   /** Why results of probes are ignored; absent = they count. */

@@ -20,10 +20,11 @@ import { PlannedTroubles, Troubles } from './troubles.tsx';
 import { useNow } from './now.ts';
 import { momentOf } from './words.ts';
 
-/** Dragging or playing the time would fill the history of the browser, so it does not count. */
+/** Only the first step into the past counts, or dragging would fill the browser's history. */
 function isOtherView(before: Place, after: Place): boolean {
   const leavesPast = before.atMs !== undefined && before.speed === 0 && after.atMs === undefined;
-  return leavesPast || after.on !== before.on || isPlan(after) !== isPlan(before);
+  const entersPast = before.atMs === undefined && after.atMs !== undefined;
+  return entersPast || leavesPast || after.on !== before.on || isPlan(after) !== isPlan(before);
 }
 
 function usePlace(): readonly [Place, Go] {
@@ -121,12 +122,18 @@ interface Props {
   readonly go: Go;
 }
 
-function BeforeLog({ model: { beginsMs }, go }: Props) {
+function BeforeLog({ model: { atMs, beginsMs, logBeginsMs }, go }: Props) {
   return (
     <main id="map" tabIndex={-1}>
       <p>
-        The map knows nothing about this time. If Sluice ran then, start <code>sluice ui</code> with
-        a longer <code>--past</code>.{' '}
+        {atMs < logBeginsMs ? (
+          'The log has nothing from this time.'
+        ) : (
+          <>
+            The map has not read this time. Start <code>sluice ui</code> with a longer{' '}
+            <code>--past</code>.
+          </>
+        )}{' '}
         <button type="button" onClick={() => go({ atMs: beginsMs, speed: 0 })}>
           Go to {momentOf(beginsMs)}
         </button>

@@ -56,7 +56,7 @@ export function Search({ go }: { readonly go: Go }) {
     <form class="search" role="search" ref={form} onSubmit={submit} onKeyDown={move}>
       <input
         type="search"
-        aria-label="Find an address, an EgressIP, a node or a namespace"
+        aria-label="Find an address, an EgressIP, a node, a zone or a namespace"
         placeholder="Address, node or namespace"
         value={text}
         onInput={({ currentTarget }) => {

@@ -91,14 +91,14 @@ export function Timeline({ model, place, go }: Props) {
           onBlur={() => hold(undefined)}
           onInput={({ currentTarget }) => choose(Number(currentTarget.value))}
         />
-        <p class="key">
-          <i /> needs attention <i /> addresses move <i /> Sluice down or silent
-        </p>
         <div class="times" aria-hidden="true">
           {[0, 0.25, 0.5, 0.75, 1].map((part) => (
             <span>{tickOf(fromMs + part * lengthMs, lengthMs)}</span>
           ))}
         </div>
+        <p class="key">
+          <i /> needs attention <i /> addresses move <i /> Sluice down or silent
+        </p>
       </div>
     </footer>
   );
@@ -194,8 +194,10 @@ const Band = pure(({ spans = [] }: { readonly spans?: readonly Span[] | undefine
   const troubleOf = ({ unassigned, nodesDown, sessionsDown }: Span): number =>
     unassigned + nodesDown + sessionsDown;
   const most = Math.max(4, ...spans.map(troubleOf));
+  // Beside a large outage, one address must not become a hairline.
+  const shareOf = (trouble: number): number => (trouble === 0 ? 0 : 0.25 + (0.75 * trouble) / most);
   const steps = spans.map((span, index) => {
-    const height = HEIGHT - (troubleOf(span) / most) * (HEIGHT - 6);
+    const height = HEIGHT - shareOf(troubleOf(span)) * (HEIGHT - 6);
     return `L${index} ${height}L${index + 1} ${height}`;
   });
   const moves = spans.flatMap((span, index) =>

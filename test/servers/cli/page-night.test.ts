@@ -1,7 +1,10 @@
 /** The page during a long night: many tabs, links, clocks and the slider. */
 import assert from 'node:assert/strict';
+import { setTimeout } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
+import type { BandAnswer } from '../../../cli/ui/wire.ts';
 import { claimObject } from '../../../dev/cluster/claim-objects.ts';
+import { eventually } from '../../../dev/controlplane/wait.ts';
 import { hasBrowser, openBrowser, openPage, photograph } from '../../../dev/ui/browser.ts';
 import { openSite, type Site, startUi } from '../../../dev/ui/site.ts';
 import { lacks } from '../../lacks.ts';
@@ -81,7 +84,7 @@ describe('the page of sluice ui, through a night', function () {
     try {
       await visit(hash.slice(1), later.url);
       await sees(/^Not confirmed$/, '.plan');
-      await sees('Not confirmed', 'h1');
+      await sees(/; whether Sluice ran is not confirmed$/, 'h1');
       await sees('the log does not show whether Sluice did', 'header');
       await photograph(page, 'link-later');
     } finally {
@@ -93,6 +96,7 @@ describe('the page of sluice ui, through a night', function () {
     await visit(`at=${new Date(Date.now() - 600_000).toISOString()}`);
     await page.getByLabel('Length of the timeline').selectOption({ label: '5 min' });
     await sees('The log begins at');
+    await sees('The log has nothing from this time', 'main');
     const timeMs = (): number => Date.parse(/at=([^&]+)/.exec(page.url())?.[1] ?? '');
     const beforeMs = timeMs();
     const { x, y, width } = (await page.getByRole('slider').boundingBox()) ?? assert.fail();
@@ -191,5 +195,114 @@ describe('the page of sluice ui, through a night', function () {
     const play = (await page.getByRole('button', { name: 'Play' }).boundingBox()) ?? assert.fail();
     const panel = (await page.locator('.chosen').boundingBox()) ?? assert.fail();
     assert.ok(panel.y + panel.height <= play.y && play.y + play.height <= 700);
+  });
+
+  const hostOf = (name: string): string =>
+    site.cluster.egressIPs.objects.get(name)?.status?.items?.[0]?.node ?? assert.fail(name);
+  const boxOf = async (selector: string) =>
+    (await page.locator(selector).first().boundingBox()) ?? assert.fail(selector);
+
+  it('ends an outage of Sluice without a further event', async () => {
+    await visit('');
+    const [assigner, host] = [site.system.services.service('assigner'), hostOf('web')];
+    assigner.freeze();
+    try {
+      await sees('Sluice is down: assigner', '.outages');
+      await site.cluster.setReady(host, false);
+      await sees('waits for a new node', '.incidents');
+    } finally {
+      assigner.thaw();
+    }
+    await sees('Sluice was down: assigner', '.outages');
+    await photograph(page, 'outage-ended');
+    await site.cluster.setReady(host, true);
+  });
+
+  it('says how much earlier a node may have failed while the watcher stood still', async () => {
+    await visit('');
+    const [watcher, host] = [site.system.services.service('watcher'), hostOf('web')];
+    await site.cluster.untilAssigned('web', new RegExp(`on ${host}`));
+    watcher.freeze();
+    await site.cluster.setReady(host, false);
+    // The lease must really be this old.
+    await setTimeout(6_000);
+    watcher.thaw();
+    await sees(
+      new RegExp(`^${host} was reported .* may have begun up to .+ earlier$`),
+      '.incidents',
+    );
+    await photograph(page, 'unwatched-failure');
+    await site.cluster.setReady(host, true);
+  });
+
+  it('warns of an EgressIP whose family no pod has', async () => {
+    await site.cluster.node('dual', { labels: { tier: 'six' }, ipv6: '2001:db8:113::1/64' });
+    await site.cluster.egressIP('six', ['2001:db8:113::abc'], { tier: 'six' });
+    await visit('');
+    await sees('no pod can use', '.troubles');
+    await photograph(page, 'unusable');
+  });
+
+  it('returns to the present at Back after a click on the band', async () => {
+    await visit('');
+    await page.getByRole('slider').click();
+    await sees('Past · back to live');
+    await page.goBack();
+    await sees(/^Live$/, '.clock');
+  });
+
+  it('shows a small outage beside a large one, and no legend over them', async () => {
+    await visit('');
+    await page.route('**/api/band?*', async (route) => {
+      const band: BandAnswer = await (await route.fetch()).json();
+      const spans = band.spans.map((span, index) => ({
+        ...span,
+        unassigned: { 1: 1, 3: 72 }[Math.floor(index / 100)] ?? 0,
+        nodesDown: 0,
+      }));
+      await route.fulfill({ json: { ...band, spans } });
+    });
+    await page.getByLabel('Length of the timeline').selectOption({ label: '15 min' });
+    const isRedAt = (x: number, y: number): Promise<boolean> =>
+      page.evaluate(`document.querySelector('.area').isPointInFill({ x: ${x}, y: ${y} })`);
+    await eventually('the band has the large outage', {}, () => isRedAt(350, 10));
+    await photograph(page, 'band');
+    assert.ok(await isRedAt(150, 33));
+    const [band, key] = [await boxOf('.band svg'), await boxOf('.key')];
+    assert.ok(key.y >= band.y + band.height);
+  });
+
+  it('finds the nodes of a zone, and asks about a failure above their history', async () => {
+    await visit('');
+    await page.setViewportSize({ width: 1280, height: 800 });
+    await page.getByRole('searchbox').fill('rack-b');
+    await page.locator('.search').getByRole('button').first().waitFor();
+    await photograph(page, 'zone-search');
+    const found = await page.locator('.search button').allTextContents();
+    assert.deepEqual(
+      found,
+      [4, 5, 6].map((n) => `zone/rack-b node worker-${n}`),
+    );
+    await page.keyboard.press('Enter');
+    await sees('worker-4 works');
+    await photograph(page, 'node-panel');
+    assert.ok(
+      (await boxOf('.chosen button:has-text("fails?")')).y < (await boxOf('.chosen .paragraph')).y,
+    );
+  });
+
+  it("has the heads of a plan's table above their cells on a phone", async () => {
+    await visit('lose=node/dual');
+    await page.setViewportSize({ width: 360, height: 700 });
+    await sees('2001:db8:113::abc', '.changes');
+    await page.locator('.changes').first().scrollIntoViewIfNeeded();
+    await photograph(page, 'phone-plan');
+    const edgesOf = (row: string) =>
+      page
+        .locator(`.changes ${row} tr`)
+        .first()
+        .locator('th, td')
+        .evaluateAll((cells) => cells.map((cell) => cell.getBoundingClientRect().left));
+    assert.deepEqual(await edgesOf('thead'), await edgesOf('tbody'));
   });
 });

@@ -31,6 +31,7 @@ export interface Model {
   readonly moment: Moment | undefined;
   /** The map knows the cluster from this time on. */
   readonly beginsMs: number;
+  readonly logBeginsMs: number;
   readonly atMs: number;
   readonly live: boolean;
   readonly nodes: ReadonlyMap<string, MapNode>;
@@ -47,6 +48,7 @@ export interface Model {
 export const nothing: Model = {
   moment: undefined,
   beginsMs: 0,
+  logBeginsMs: 0,
   atMs: 0,
   live: true,
   nodes: new Map(),
@@ -68,6 +70,7 @@ export function updated(model: Model, update: Update): Model {
   return {
     moment: { atMs: live ? undefined : atMs, shownMs: performance.now() },
     beginsMs: update.beginsMs ?? before.beginsMs,
+    logBeginsMs: update.logBeginsMs ?? before.logBeginsMs,
     atMs,
     live,
     nodes: changed(before.nodes, nodes, goneNodes),

@@ -9,11 +9,12 @@ export interface Verdict {
 
 /** `silentMs` = since when the server has not answered; undefined = it does. */
 export function verdictOf(model: Model, silentMs: number | undefined): Verdict {
-  const { verdict, addresses, beginsMs } = model;
+  const { verdict, addresses, beginsMs, logBeginsMs } = model;
+  const source = logBeginsMs < beginsMs ? 'map' : 'log';
   if (silentMs !== undefined)
     return { isWell: false, sentence: `No data since ${clockOf(silentMs)} UTC` };
   if (isBeforeLog(model))
-    return { isWell: false, sentence: `The log begins at ${momentOf(beginsMs)} UTC` };
+    return { isWell: false, sentence: `The ${source} begins at ${momentOf(beginsMs)} UTC` };
   const { fine, headline, differs = false } = verdict;
   if (!fine || differs)
     return { isWell: fine, sentence: headline.charAt(0).toUpperCase() + headline.slice(1) };
