@@ -2,6 +2,7 @@
 import { canonicalAddress, familyOf } from '../core/address.ts';
 import type { SessionLookup } from '../core/routing/sessions.ts';
 import { list } from '../core/sentences.ts';
+import { knownRemedy } from './bgp/advertisements/acceptance.ts';
 import { sessionsIn } from './bgp/routed/sessions.ts';
 import type { Snapshot } from './snapshot.ts';
 import {
@@ -77,13 +78,17 @@ function whyNotCopied(route: EgressRoute, asking: readonly EgressAdvertisements[
   if (refused !== undefined)
     return {
       because: `RouteAdvertisements ${refused.name} is not accepted: ${refused.refusal}`,
-      remedy: 'correct that; one address without a neighbor of its family stops all others',
+      remedy: knownRemedy(refused.refusal) ?? `correct that${familyHint(refused.refusal)}`,
     };
   return {
     because: `no FRRConfiguration that OVN-Kubernetes has generated for ${route.node} has it`,
     remedy: 'wait for a move or an edit of the sessions to end; then check ovnkube-control-plane',
   };
 }
+
+/** OVN-Kubernetes reports a missing neighbor as a missing VRF. */
+const familyHint = (refusal: string): string =>
+  refusal.includes('VRF') ? '; one address without a neighbor of its family stops all others' : '';
 
 /** What the copies and the reports of frr-k8s show. */
 class Evidence {

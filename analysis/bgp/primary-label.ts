@@ -3,6 +3,8 @@
  * pods stay on the default network, and OVN-Kubernetes reports the whole network as failed.
  */
 import { CLUSTER_UDN, PRIMARY_UDN } from '../../core/annotations.ts';
+import type { ManagedObject } from '../../core/events/bgp.ts';
+import type { Namespace } from '../../core/events/selection.ts';
 import { parseJson, property } from '../../core/json.ts';
 import { labelSelectorOf } from '../../core/kube-object.ts';
 import { compile } from '../../core/selector.ts';
@@ -64,17 +66,32 @@ function inOtherNetworks(snapshot: Snapshot): readonly UnpreparedNamespace[] {
     .filter(isPrimary)
     .flatMap(({ object }) => object ?? [])
     .filter(({ name, deleting }) => !own.has(name) && !deleting);
-  if (networks.length === 0) return [];
-  const index = new LabelIndex(
-    namespacesIn(snapshot).filter(({ labels }) => !Object.hasOwn(labels, PRIMARY_UDN)),
-  );
-  return networks.flatMap(({ name: network, spec }) => {
+  const selectedBy = namespaceFinder(snapshot, false);
+  return networks.flatMap((object) => {
+    const { name: network } = object;
+    const exclusion = `take it out of the namespaceSelector of ${network}`;
+    return selectedBy(object).map(({ name }) => ({
+      name,
+      network,
+      remedy: `${creationOf(name)}, or ${exclusion}`,
+    }));
+  });
+}
+
+/** Finds the namespaces that a network selects, of those with or without the primary label. */
+export function namespaceFinder(
+  snapshot: Snapshot,
+  hasLabel: boolean = true,
+): (network: ManagedObject) => readonly Pick<Namespace, 'name'>[] {
+  let index: LabelIndex | undefined;
+  return ({ spec }) => {
+    index ??= new LabelIndex(
+      namespacesIn(snapshot).filter(
+        ({ labels }) => Object.hasOwn(labels, PRIMARY_UDN) === hasLabel,
+      ),
+    );
     const selector = labelSelectorOf(property(parseJson(spec), 'namespaceSelector'));
     const { matches } = compile(selector);
-    const exclusion = `take it out of the namespaceSelector of ${network}`;
-    return index
-      .candidates(selector)
-      .filter(({ labels }) => matches(labels))
-      .map(({ name }) => ({ name, network, remedy: `${creationOf(name)}, or ${exclusion}` }));
-  });
+    return index.candidates(selector).filter(({ labels }) => matches(labels));
+  };
 }

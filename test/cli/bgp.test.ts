@@ -1,13 +1,16 @@
 /** What `sluice status` and `sluice why` say of BGP routing. */
 import assert from 'node:assert/strict';
-import { adviceOn } from '../../analysis/bgp.ts';
+import { adviceOn, routingViews } from '../../analysis/bgp.ts';
 import { ClusterDiff } from '../../analysis/diff.ts';
+import { Snapshot } from '../../analysis/snapshot.ts';
 import { status } from '../../cli/status/status.ts';
 import { why } from '../../cli/why/why.ts';
+import { PRIMARY_UDN } from '../../core/annotations.ts';
 import { editOf } from '../../core/rollout.ts';
 import type { State } from '../../services/bgp/state/state.ts';
 import { BgpBench } from '../services/bgp/bench.ts';
 import { givenConfig, givenRouting, zones3 } from '../services/bgp/givens.ts';
+import { Scene } from './scene.ts';
 import { logOf, screenAt } from './stage.ts';
 
 const settings = { excluded: undefined };
@@ -72,6 +75,30 @@ describe('a referenced network with the label advertise=true', () => {
 });
 
 describe('sluice status with BGP routing', () => {
+  it('has the namespaces that a referenced network selects', async () => {
+    const made = await field();
+    const network = { topology: 'Layer2', layer2: { role: 'Primary', subnets: ['10.77.0.0/20'] } };
+    const spec = JSON.stringify({ network, namespaceSelector: { matchLabels: { has: 'vms' } } });
+    made.put('ClusterUserDefinedNetwork', 'vms', { spec });
+    await made
+      .routing(givenRouting('lent', { api: 'v1beta1', networkRef: 'vms', subnets: [] }))
+      .rest();
+    const labels = {
+      imported: { has: 'vms', [PRIMARY_UDN]: '' },
+      plain: { has: 'vms' },
+      other: { [PRIMARY_UDN]: '' },
+    };
+    const scene = new Scene().see(
+      ...Object.entries(labels).map(([name, labels]) => ({
+        kind: 'NamespaceLabelsObserved' as const,
+        namespace: { name, uid: name, labels },
+      })),
+    );
+    const facts = scene.events.filter(({ stream }) => stream === 'watcher');
+    const views = routingViews(new Snapshot({ excluded: undefined }, [...made.log, ...facts]));
+    assert.deepEqual(views.find(({ name }) => name === 'lent')?.namespaces, ['imported']);
+  });
+
   it('shows zones, neighbors, sessions and routings', async () => {
     const { code, text } = await show(await field());
     assert.equal(code, 0);

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { drainRisks, forecastOf } from '../../analysis/plan.ts';
 import { type Problem, problemsOf } from '../../analysis/problems.ts';
+import { egressRouteProblems } from '../../analysis/problems/egress-routes.ts';
 import { explain } from '../../analysis/why.ts';
 import {
   ADVERTISED,
@@ -97,6 +98,22 @@ describe('an egress IP that is advertised over BGP', () => {
       cluster.remove('FRRConfiguration', COPY).put('RouteAdvertisements', 'mine', { conditions }),
     );
     assert.match(status(scene), /mine is not accepted: no VRF$/);
+  });
+
+  it('has a remedy that fits that reason', async () => {
+    const remedyFor = async (message: string): Promise<string> => {
+      const refusal = { type: 'Accepted', status: 'False', reason: 'ConfigurationError', message };
+      const conditions = [{ ...refusal, observedGeneration: 1, sinceMs: 0 }];
+      const { snapshot } = await advertised((cluster) =>
+        cluster.remove('FRRConfiguration', COPY).put('RouteAdvertisements', 'mine', { conditions }),
+      );
+      return String(egressRouteProblems(snapshot)[0]?.remedy);
+    };
+    assert.match(await remedyFor('has no VRF matching'), /without a neighbor of its family/);
+    assert.equal(
+      await remedyFor('EgressIP advertisement is currently not supported for Layer2 networks'),
+      'advertise EgressIP only for Layer3 networks and the default one',
+    );
   });
 
   it('is a problem while its node has no session', async () => {

@@ -33,6 +33,9 @@ const remediesByMessage: readonly (readonly [RegExp, string])[] = [
   [/requires TargetVRF/, 'set targetVRF to auto'],
 ];
 
+export const knownRemedy = (message: string): string | undefined =>
+  remediesByMessage.find(([pattern]) => pattern.test(message))?.[1];
+
 export function acceptanceOf(advertisements: Advertisements): Result {
   const { metadata, status } = advertisements.object;
   const condition = conditionsOf(status).find(({ type }) => type === 'Accepted');
@@ -59,8 +62,8 @@ export function remedyFor(advertisements: Advertisements, message: string): stri
   if (isAboutVrf && target === 'default')
     return 'remove targetVRF: the default VRF is the one without a name';
   if (named !== undefined && isOfMetalLB(named)) return METALLB_REMEDY;
-  const known = remediesByMessage.find(([pattern]) => pattern.test(message));
-  if (known !== undefined) return known[1];
+  const known = knownRemedy(message);
+  if (known !== undefined) return known;
   if (isAboutVrf) return vrfRemedy(target, named);
   return sources?.length === 0 ? SOURCE_REMEDY : 'correct what the message names';
 }

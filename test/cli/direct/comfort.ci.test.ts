@@ -110,6 +110,15 @@ describe('an address on a cloud', () => {
       }
     });
 
+  it('gets the cure for a request that has failed, if another node may host it', async () => {
+    const full = cloudNode({ ipv4: 1 }) as { metadata: object };
+    const other = { ...full, metadata: { ...full.metadata, name: 'b' } };
+    const failed = [full, egressIPObject('web', [ADDRESS]), cloudConfig('False', 'a')];
+    const cure = /only after: kubectl delete cloudprivateipconfig 10\.0\.1\.1$/m;
+    assert.match(await answer('why web', [...failed, other], 1), cure);
+    assert.doesNotMatch(await answer('why web', failed, 1), /kubectl delete/);
+  });
+
   it('is Placed if the cloud agrees, and unchecked without that kind', async () => {
     const agreed = await answer('status -o json', [...cluster, cloudConfig('True', 'a')], 3);
     assert.match(agreed, /Placed/);
