@@ -4,13 +4,15 @@ import { claimObject, rangeObject, untilClaim } from '../../dev/cluster/claim-ob
 import { config, namespace, routing } from '../../dev/cluster/bgp-objects.ts';
 import { BgpSystem } from '../../dev/cluster/bgp-system.ts';
 import { assignable, egressIPs, nodeObject } from '../../dev/cluster/objects.ts';
+import { helm3, type Values } from '../../dev/controlplane/helm.ts';
 import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.ts';
 import { untilPoliciesApply } from '../../dev/controlplane/policies.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
 import { steps } from '../hooks.ts';
-import { bundle, type Installed, openInstalled } from './installed.ts';
+import { bundle, type Installed, openInstalled, trial } from './installed.ts';
 
 const NATS = '/apis/apps/v1/namespaces/sluice/statefulsets/sluice-nats';
+const APPLY = 'application/apply-patch+yaml';
 const PUBLISHER = 'system:serviceaccount:sluice:sluice-publisher';
 const common = {
   labels: { 'example.com/owner': 'network' },
@@ -97,11 +99,31 @@ describe('where each new object needs a label and an annotation', function () {
     }
   });
 
-  it('the volumes of NATS have both, and do not block an upgrade with others', async () => {
-    const { status, err } = await installed.upgrade({ ...values, commonLabels: { a: 'b' } });
-    assert.equal(status, 0, err);
-    const { metadata, spec } = await installed.plane.api.get(NATS);
+  /** Applies the StatefulSet as Argo CD does, which cannot look at the cluster. */
+  async function handOver(given: Values): Promise<void> {
+    const all = await (await helm3()).objects({ ...trial, ...given });
+    const set = all.one('StatefulSet', 'sluice-nats');
+    const path = `${NATS}?dryRun=All&fieldManager=argocd-controller&force=true`;
+    const { status, body } = await installed.plane.api.call('PATCH', path, set, APPLY);
+    assert.equal(status, 200, body?.message);
+  }
+
+  it('the release can be handed to a tool that only renders it', () => handOver(values));
+
+  it('volumes with both, as of 0.16.0, block neither an upgrade nor a handover', async () => {
+    const { api } = installed.plane;
+    const own = {
+      'nats.storage.labels': common.labels,
+      'nats.storage.annotations': common.annotations,
+    };
+    await api.delete(NATS);
+    for (const more of [own, { commonLabels: { a: 'b' } }]) {
+      const { status, err } = await installed.upgrade({ ...values, ...more });
+      assert.equal(status, 0, err);
+    }
+    const { metadata, spec } = await api.get(NATS);
     assert.equal(metadata.labels.a, 'b');
     assert.partialDeepStrictEqual(spec.volumeClaimTemplates[0].metadata, common);
+    await handOver({ ...values, ...own });
   });
 });

@@ -1,8 +1,19 @@
 /** A value works, or is refused by its name. */
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
+import { gzipSync } from 'node:zlib';
 import { helm3, type Values } from '../../dev/controlplane/helm.ts';
 
 const allPods: Values = { way: 'takeover', 'ui.enabled': true, 'nats.tls.existingSecret': 'own' };
+
+/** Each entry takes 1,000 bytes as JSON, which compression hardly shortens. */
+const annotations = (entries: number): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    Array.from({ length: entries }, (_, index) => [
+      `k${index + 10}`,
+      hash('shake128', String(index), { outputLength: 741, outputEncoding: 'base64' }),
+    ]),
+  );
 
 const refused: readonly (readonly [path: string, value: unknown, more?: Values])[] = [
   ['nats.goMemoryLimit', '900Mi'],
@@ -23,6 +34,7 @@ const refused: readonly (readonly [path: string, value: unknown, more?: Values])
   ['commonAnnotations', { 'helm.sh/hook': 'test' }],
   ['commonAnnotations', { 'k8s.ovn.org/egressip-mark': '50000' }],
   ['commonAnnotations', { note: 'x'.repeat(1_001) }],
+  ['commonAnnotations', annotations(26)],
   ['metrics.tls.clientSecret', 'scraper'],
   ['enabeld', true],
 ];
@@ -49,6 +61,14 @@ describe('the chart', () => {
         expected.map((value) => ({ name: 'SLUICE_HISTORY_INITIAL_SIZE', value })),
       );
     });
+
+  it('fits the Secret of a release with the largest commonAnnotations', async () => {
+    const values = { ...allPods, 'crds.managed': 'own', commonAnnotations: annotations(25) };
+    const { status, out, err } = await (await helm3()).template(values);
+    assert.equal(status, 0, err);
+    // The Secret holds 1 MiB. The files of the chart take less than a quarter of that.
+    assert.ok(gzipSync(JSON.stringify(out)).toString('base64').length < 0.75 * 2 ** 20);
+  });
 
   it('opens the port of each address of your own NATS', async () => {
     const url = 'tls://192.0.2.7,tls://nats1,tls://[2001:db8::9],tls://[2001:db8::9]:4300';

@@ -38,6 +38,10 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace 
 
 {{/* `commonAnnotations`; takes root, and the chart's own `annotations`, which count first. Empty if there are none. */}}
 {{- define "sluice.annotations" -}}
+{{- /* Each object repeats them. Beyond this size gzip misses the repeats, and the release outgrows its Secret. */ -}}
+{{- if gt (list .root.Values.commonLabels .root.Values.commonAnnotations | toJson | len) 25000 -}}
+{{- fail "commonLabels and commonAnnotations may take 25 kB together, or Helm could not store the release" -}}
+{{- end -}}
 {{- range $key, $_ := .root.Values.commonAnnotations -}}
 {{- if or (regexMatch (include "sluice.guardedKeys" $) $key) (contains "helm.sh/" $key) -}}
 {{- fail (printf "commonAnnotations cannot have %s, which has a meaning for Sluice, OVN-Kubernetes or Helm" $key) -}}

@@ -108,16 +108,16 @@ The scheduler does not check that, and a server there would never start.
 {{- end -}}
 
 {{/*
-The metadata of the volumes. The API server refuses a change of it, so only a StatefulSet that is certainly new gets
-`commonLabels` and `commonAnnotations`, and keeps them.
+The metadata of the volumes. The API server refuses a change of it, so an existing StatefulSet keeps what it has.
+Argo CD cannot look that up, so a new one gets only values that are meant for it, and not `commonLabels`.
 */}}
 {{- define "sluice.storage.metadata" -}}
-{{- $metadata := dict "name" "data" "labels" (include "sluice.selector" (dict "root" . "component" "nats") | fromYaml) -}}
+{{- $selector := include "sluice.selector" (dict "root" . "component" "nats") | fromYaml -}}
+{{- $metadata := dict "name" "data" "labels" (mergeOverwrite (dict) (.Values.nats.storage.labels | default dict) $selector) -}}
+{{- with .Values.nats.storage.annotations }}{{ $_ := set $metadata "annotations" . }}{{ end -}}
 {{- $found := lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-nats" (include "sluice.fullname" .)) -}}
 {{- with dig "spec" "volumeClaimTemplates" list $found -}}
 {{- $metadata = pick (first .).metadata "name" "labels" "annotations" -}}
-{{- else -}}
-{{- if include "sluice.seesCluster" . }}{{ $metadata = include "sluice.withCommon" (dict "root" . "metadata" $metadata) | fromYaml }}{{ end -}}
 {{- end -}}
 {{ toYaml $metadata }}
 {{- end -}}
