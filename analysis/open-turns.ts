@@ -1,18 +1,9 @@
 /** A node that an uninstall finds between two FRRConfigurations returns to the one that it left. */
-import { ADVERTISED } from '../core/annotations.ts';
 import { Copies, isCopy } from '../core/copies.ts';
 import type { ManagedObject } from '../core/events/bgp.ts';
 import type { RoutingFacts } from '../core/routing/facts.ts';
 import { parseFrrSpec } from '../core/routing/frr-spec.ts';
-import {
-  hostOf,
-  isClosed,
-  nodesOf,
-  onlyFor,
-  selectorOf,
-  wholeZone,
-  withoutClosure,
-} from '../core/routing/node-choice.ts';
+import { hostOf, nodesOf, onlyFor, selectorOf, wholeZone } from '../core/routing/node-choice.ts';
 import { turnsOn } from '../core/routing/turn-labels.ts';
 import { compile } from '../core/selector.ts';
 import { areIncompatible } from '../core/routing/frr-merge.ts';
@@ -60,7 +51,7 @@ const membersOf = (cluster: Nodes, spec: string): readonly string[] =>
 
 /** In an undo a node has left two objects. The one that other nodes use is known to work. */
 function provenFirst(cluster: Nodes, zones: readonly ManagedObject[]): readonly ManagedObject[] {
-  const inTurn = new Set(zones.flatMap((zone) => [...turnsOn(cluster, zone).keys()]));
+  const inTurn = new Set(zones.flatMap((zone) => [...turnsOn(zone).keys()]));
   const rankOf = ({ name, spec }: ManagedObject): number => {
     if (membersOf(cluster, spec).some((node) => !inTurn.has(hostOf(cluster, node)))) return 0;
     return name.startsWith(TEMPORARY_PREFIX) ? 2 : 1;
@@ -68,14 +59,9 @@ function provenFirst(cluster: Nodes, zones: readonly ManagedObject[]): readonly 
   return zones.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
-/** Release 0.6.0 closed a whole zone and took its label. An empty home keeps that label. */
-const isClosedZone = ({ spec, labels }: ManagedObject): boolean =>
-  isClosed(spec) && labels[ADVERTISED] !== 'true';
-
 /** Returns the routers that have left the object in their turn. */
 function absentFrom(cluster: Nodes, zone: ManagedObject): readonly string[] {
-  if (isClosedZone(zone)) return membersOf(cluster, withoutClosure(zone.spec));
-  const hosts = [...turnsOn(cluster, zone).keys()];
+  const hosts = [...turnsOn(zone).keys()];
   if (hosts.length === 0) return [];
   const { matchLabels } = parseFrrSpec(zone.spec).nodeSelector;
   const members = membersOf(cluster, zone.spec);
@@ -83,9 +69,6 @@ function absentFrom(cluster: Nodes, zone: ManagedObject): readonly string[] {
 }
 
 function withNodes(cluster: Nodes, zone: ManagedObject, returning: readonly string[]): string {
-  const reopened = withoutClosure(wholeZone(zone.spec));
-  const isWhole = membersOf(cluster, reopened).length === returning.length;
-  if (isClosedZone(zone) && isWhole) return reopened;
   const nodes = [...membersOf(cluster, zone.spec), ...returning];
   return onlyFor(zone.spec, new Set(nodes.map((node) => hostOf(cluster, node))));
 }

@@ -1,6 +1,6 @@
 /** Which egress IPs OVN-Kubernetes is asked to advertise, and from which nodes it can. */
 import { familyOf } from '../../core/address.ts';
-import { ADVERTISED, hasLabel, type Labels, PRIMARY_UDN, ROLLOUT } from '../../core/annotations.ts';
+import { hasLabel, type Labels, PRIMARY_UDN } from '../../core/annotations.ts';
 import type { ManagedObject } from '../../core/events/bgp.ts';
 import { listOf, parseJson, property } from '../../core/json.ts';
 import { labelSelectorOf } from '../../core/kube-object.ts';
@@ -87,11 +87,7 @@ export function sourcesOf(state: State): readonly Source[] {
     const written = Object.entries(labels).filter(([key, text]) => !hasLabel(observed, key, text));
     sources.set(name, { name, labels: { ...observed, ...Object.fromEntries(written) }, spec });
   }
-  return [...sources.values()].map(({ name, labels, spec }) => ({
-    name,
-    labels: ROLLOUT in labels ? { ...labels, [ADVERTISED]: 'true' } : labels,
-    spec,
-  }));
+  return [...sources.values()];
 }
 
 /** The networks that the spec of a RouteAdvertisements selects. */

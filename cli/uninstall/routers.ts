@@ -1,7 +1,7 @@
 /** Ends what only Sluice could end: the drain of a router, and its turn in a rollout. */
 import type { OpenCluster } from '../../adapters/kubernetes/cluster.ts';
 import { returnsOf } from '../../analysis/open-turns.ts';
-import { ADVERTISED, isManaged, type Labels, ROLLOUT } from '../../core/annotations.ts';
+import { isManaged, type Labels } from '../../core/annotations.ts';
 import { isDrainedName } from '../../core/copies.ts';
 import type { ManagedObject } from '../../core/events/bgp.ts';
 import { property } from '../../core/json.ts';
@@ -10,7 +10,6 @@ import { textsOf } from '../../core/kube-object.ts';
 import type { KubeRequest } from '../../core/ports.ts';
 import { parseFrrSpec } from '../../core/routing/frr-spec.ts';
 import { isFrrName, managedOf } from '../../core/routing/managed-object.ts';
-import { isClosed } from '../../core/routing/node-choice.ts';
 import { isTurnLabel } from '../../core/routing/turn-labels.ts';
 import { listed } from './finalizers.ts';
 
@@ -24,15 +23,13 @@ export async function restoreRouters(
   const found = await listed(cluster, collection, signal);
   const all = found.map((object) => managedOf('FRRConfiguration', object));
   const own = all.filter((object) => isFrrName(object.name) && isManaged(object));
-  const hasTurns = own.some(
-    ({ labels, spec }) => isClosed(spec) || Object.keys(labels).some(isTurnLabel),
-  );
+  const hasTurns = own.some(({ labels }) => Object.keys(labels).some(isTurnLabel));
   const nodes = hasTurns ? await labelsByNode(cluster, signal) : new Map<string, Labels>();
   const sources = own.filter(({ name }) => !isDrainedName(name));
   const { specs, waiting } = returnsOf({ nodes }, all, sources);
   const zones = sources.flatMap((zone) => {
     const spec = specs.get(zone.name) ?? zone.spec;
-    return spec !== zone.spec || isWithdrawn(zone) ? [{ ...zone, spec }] : [];
+    return spec !== zone.spec ? [{ ...zone, spec }] : [];
   });
   // A router returns to its zone before its second object goes, so that no session ends.
   const due = zones.length > 0 ? zones : own.filter(({ name }) => isDrainedName(name));
@@ -55,10 +52,6 @@ async function labelsByNode(
   );
 }
 
-/** Until 0.6.0, a rollout took this label from the zone in its turn. */
-const isWithdrawn = ({ labels }: ManagedObject): boolean =>
-  ROLLOUT in labels && labels[ADVERTISED] !== 'true';
-
 function requestFor(collection: string, { name, spec }: ManagedObject): KubeRequest {
   const path = `${collection}/${name}`;
   if (isDrainedName(name))
@@ -68,9 +61,6 @@ function requestFor(collection: string, { name, spec }: ManagedObject): KubeRequ
     method: 'PATCH',
     path: `${path}?${FIELD_MANAGER}`,
     contentType: 'application/merge-patch+json',
-    body: {
-      metadata: { labels: { [ADVERTISED]: 'true' } },
-      spec: { nodeSelector: { matchExpressions: terms.length > 0 ? terms : null } },
-    },
+    body: { spec: { nodeSelector: { matchExpressions: terms.length > 0 ? terms : null } } },
   };
 }

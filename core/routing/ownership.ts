@@ -68,13 +68,8 @@ export const foreignAdvertisements = (facts: RoutingFacts): readonly ManagedObje
 export const ownCopies = (facts: RoutingFacts): readonly Copy[] =>
   [...facts.copies.all()].filter(({ advertisements }) => isOrWasOurs(facts, advertisements));
 
-/** Releases up to 0.6.0 began an edit by removing the label from an FRRConfiguration. */
-export const removesLabel = (decided: ObjectDecided | undefined): boolean =>
-  decided?.desired === 'present' && decided.removedLabels.includes(ADVERTISED);
-
 /** Whether OVN-Kubernetes deletes the copies of this object, because it lacks our label. */
-export function isDeselected(facts: RoutingFacts, { name, labels }: ManagedObject): boolean {
-  if (removesLabel(decidedOn(facts, 'FRRConfiguration', name))) return true;
+export function isDeselected(facts: RoutingFacts, { labels }: ManagedObject): boolean {
   if (labels[ADVERTISED] === 'true') return false;
   // The RouteAdvertisements of the original operator needs no label.
   const needsLabel = ({ spec }: ManagedObject): boolean =>

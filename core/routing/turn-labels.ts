@@ -3,10 +3,9 @@
  * and its stop, outlast the event log (ADR 28).
  */
 import { familyOf } from '../address.ts';
-import { type Labels, ROLLOUT, TURN_PREFIX } from '../annotations.ts';
+import { type Labels, TURN_PREFIX } from '../annotations.ts';
 import { hashOf } from '../names.ts';
 import type { RoutingFacts } from './facts.ts';
-import { hostOf, nodesOf, selectorOf, withoutClosure } from './node-choice.ts';
 import { decidedOn, ownFrrConfigurations } from './ownership.ts';
 
 export interface Turn {
@@ -47,12 +46,7 @@ export function neighborCodes(
 export const hadNeighbor = ({ families, neighbors }: Turn, peer: string): boolean =>
   neighbors?.includes(codeOf(peer)) ?? families.includes(familyOf(peer));
 
-interface Labelled {
-  readonly labels: Labels;
-  readonly spec: string;
-}
-
-export const isTurnLabel = (key: string): boolean => key.startsWith(TURN_PREFIX) || key === ROLLOUT;
+export const isTurnLabel = (key: string): boolean => key.startsWith(TURN_PREFIX);
 
 export const turnLabels = (turns: ReadonlyMap<string, Turn>): Labels =>
   Object.fromEntries([...turns].map(([host, turn]) => [`${TURN_PREFIX}${host}`, textOf(turn)]));
@@ -76,28 +70,17 @@ function parseTurn(text: string): Turn {
   };
 }
 
-/** Returns the turns by host name. Until 0.6.0, one label gave all nodes of an object a turn. */
-export function turnsOn(
-  cluster: Pick<RoutingFacts, 'nodes'>,
-  { labels, spec }: Labelled,
-): Map<string, Turn> {
-  const turns = new Map<string, Turn>();
-  for (const [key, value] of Object.entries(labels)) {
-    if (key.startsWith(TURN_PREFIX)) turns.set(key.slice(TURN_PREFIX.length), parseTurn(value));
-    if (key !== ROLLOUT) continue;
-    for (const node of nodesOf(cluster, selectorOf(withoutClosure(spec))))
-      turns.set(hostOf(cluster, node), parseTurn(value));
-  }
-  return turns;
+/** Returns the turns by host name. */
+export function turnsOn({ labels }: { readonly labels: Labels }): Map<string, Turn> {
+  const own = Object.entries(labels).filter(([key]) => isTurnLabel(key));
+  return new Map(own.map(([key, text]) => [key.slice(TURN_PREFIX.length), parseTurn(text)]));
 }
 
 /** Returns the hosts whose turn is observed or decided. A router in its fallback is at rest. */
 export function hostsInTurn(facts: RoutingFacts): ReadonlySet<string> {
   const own = ownFrrConfigurations(facts);
-  const observed = own.flatMap((object) => [...turnsOn(facts, object)]);
-  const decided = own.flatMap((one) => [
-    ...turnsOn(facts, decidedOn(facts, one.object, one.name) ?? one),
-  ]);
+  const observed = own.flatMap((object) => [...turnsOn(object)]);
+  const decided = own.flatMap((one) => [...turnsOn(decidedOn(facts, one.object, one.name) ?? one)]);
   const hosts = new Set([...observed, ...decided].map(([host]) => host));
   for (const [host, { role }] of decided) if (role === 'fallback') hosts.delete(host);
   return hosts;

@@ -8,7 +8,6 @@ import {
   CLOSED,
   HOSTNAME,
   MANAGED_BY,
-  ROLLOUT,
   ROUTE_ADVERTISEMENTS,
   TURN_PREFIX,
 } from '../../core/annotations.ts';
@@ -71,14 +70,6 @@ const cases: Record<string, [found: object[], written: object]> = {
   'does so if the temporary object has them': [
     [frr(HOME, closed, turnOfA), frr(NEXT, only('b'), turnOfA)],
     { [NEXT]: only('a', 'b') },
-  ],
-  'reopens a zone that 0.6.0 has closed': [
-    [frr(HOME, closed, { [ROLLOUT]: '1f', [ADVERTISED]: undefined })],
-    { [HOME]: null },
-  ],
-  'does so without the label of its turn': [
-    [frr(HOME, closed, { [ADVERTISED]: undefined })],
-    { [HOME]: null },
   ],
   'ends a drain at the same time': [
     [

@@ -49,11 +49,11 @@ export class Draft {
     this.name = name;
     this.observed = observed;
     this.observedNodes = this.#selectedBy(observed);
-    this.observedTurns = observed === undefined ? new Map() : turnsOn(state, observed);
+    this.observedTurns = observed === undefined ? new Map() : turnsOn(observed);
     const drained = this.#selectedBy(state.object('FRRConfiguration', drainedNameOf(name)));
     this.servedNodes = this.observedNodes.union(drained).union(state.copies.nodesOf(name));
     this.nodes = this.#selectedBy(decided);
-    this.turns = turnsOn(state, decided);
+    this.turns = turnsOn(decided);
     const { nodeSelector } = parseFrrSpec(decided.spec);
     this.spec = withNodeSelector(this.#runningSpec() ?? decided.spec, nodeSelector);
     if (this.#canBeRestored(decided.spec)) this.spec = decided.spec;

@@ -1,7 +1,6 @@
 /** OVN-Kubernetes deletes the copies of an object that loses its label, so it gives no cover. */
 import assert from 'node:assert/strict';
 import { ADVERTISED } from '../../../core/annotations.ts';
-import { same } from '../../../core/json.ts';
 import type { BgpBench } from './bench.ts';
 import { updateOvnk } from './ovnk.ts';
 import { APPLIED, configIn, MINUTE, nextHops, routed, zonesWith } from './routed.ts';
@@ -11,16 +10,6 @@ const ZONE_B = 'cudn-bgp-us-east-1b';
 function removeLabel(cluster: BgpBench) {
   const { [ADVERTISED]: _, ...labels } = cluster.object('FRRConfiguration', ZONE_B)?.labels ?? {};
   cluster.put('FRRConfiguration', ZONE_B, { labels });
-}
-
-/** Releases up to 0.6.0 began an edit like this. The watcher has not seen the write. */
-function restartAfterWithdrawal(cluster: BgpBench) {
-  const decided = cluster.desired.get(`FRRConfiguration/${ZONE_B}`);
-  assert.ok(decided?.desired === 'present');
-  const { [ADVERTISED]: _, ...labels } = decided.labels;
-  const event = { ...decided, labels, removedLabels: [ADVERTISED] };
-  const last = cluster.log.findLast((stored) => same(stored.event, decided));
-  cluster.restart(cluster.log.map((stored) => (stored === last ? { ...stored, event } : stored)));
 }
 
 const beginEdit = (cluster: BgpBench) =>
@@ -43,14 +32,6 @@ describe('a router whose FRRConfiguration has lost its label', () => {
     const cluster = await routed('ab');
     removeLabel(cluster);
     beginEdit(cluster);
-    await assertOtherRouterStays(cluster);
-  });
-
-  it('gives no cover if an earlier release has removed it, and the watcher is late', async () => {
-    const cluster = await routed('ab');
-    restartAfterWithdrawal(cluster);
-    beginEdit(cluster);
-    removeLabel(cluster);
     await assertOtherRouterStays(cluster);
   });
 });

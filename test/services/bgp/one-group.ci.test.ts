@@ -1,7 +1,5 @@
-/** The routers of one peer group take turns, also in a rollout that 0.6.0 has begun. */
+/** The routers of one peer group take turns. */
 import assert from 'node:assert/strict';
-import { ADVERTISED, ROLLOUT } from '../../../core/annotations.ts';
-import { withSessionsClosed } from '../../../core/routing/node-choice.ts';
 import { hostsInTurn } from '../../../core/routing/turn-labels.ts';
 import type { BgpBench } from './bench.ts';
 import { APPLIED, configIn, edit, MINUTE, nextHops, routed } from './routed.ts';
@@ -77,19 +75,4 @@ describe('a new hold time for the only peer group', () => {
     cluster.decide();
     await finish(cluster);
   });
-
-  for (const isClosed of [false, true])
-    it(`is finished after 0.6.0 has ${isClosed ? 'closed' : 'withdrawn'} the group`, async () => {
-      const cluster = await oneGroup('b');
-      const home = homeIn(cluster);
-      const { [ADVERTISED]: _, ...labels } = home.labels;
-      cluster.put('FRRConfiguration', HOME, {
-        ...home,
-        labels: { ...labels, [ROLLOUT]: '5f3a09c1.IPv4' },
-        spec: isClosed ? withSessionsClosed(home.spec) : home.spec,
-      });
-      forgetDecisions(cluster);
-      await edit(cluster, { holdTime: '9s' });
-      await finish(cluster);
-    });
 });
