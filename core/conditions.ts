@@ -28,6 +28,7 @@ const warnings = new Set([
   'AllZonesAdvertise',
   'AllNodesAdvertised',
   'AllRoutersUp',
+  'AllRoutersAnswer',
 ]);
 
 /** Such a condition exists only while it is False, and leaves the phase as it is. */

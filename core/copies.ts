@@ -23,8 +23,6 @@ export interface Copy {
   readonly node: string;
   /** When it was first observed. */
   readonly createdMs: number;
-  /** When it was last observed to change. */
-  readonly changedMs: number;
   /** Undefined = unknown: an earlier release observed it, or there are too many. */
   readonly prefixes: ReadonlySet<string> | undefined;
   /** The VRFs into which it imports the routes that the node learns. */
@@ -58,7 +56,6 @@ export class Copies {
       prefixes,
       vrfs,
       createdMs: before?.createdMs ?? atMs,
-      changedMs: atMs,
     };
     if (before !== undefined && textOf(before) === textOf(copy)) return false;
     this.delete(name);

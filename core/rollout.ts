@@ -22,9 +22,10 @@ const MIN_NEIGHBOR_WAIT_MS: number = 480_000;
 /** OpenBGPD doubles its wait with each error, up to this. */
 const MAX_NEIGHBOR_WAIT_MS: number = 1_920_000;
 
-/** How long a neighbor may go on refusing a router whose errors have lasted this long. */
+/** How long it may take until a session is reported again, after errors of this duration. */
 export const neighborWaitMs = (errorsMs: number): number =>
-  Math.min(MAX_NEIGHBOR_WAIT_MS, Math.max(MIN_NEIGHBOR_WAIT_MS, errorsMs + MAX_RELOAD_MS));
+  Math.min(MAX_NEIGHBOR_WAIT_MS, Math.max(MIN_NEIGHBOR_WAIT_MS, errorsMs + MAX_RELOAD_MS)) +
+  MAX_REPORT_DELAY_MS;
 
 /** Whether each neighbor has its own table. In a cloud, all are endpoints of one route server. */
 export const hasOwnTables = (config: BgpConfig | undefined): boolean => config?.aws === undefined;

@@ -6,6 +6,7 @@ import { LAST_APPLIED } from '../../core/annotations.ts';
 import { canonicalJson } from '../../core/json.ts';
 import { connectedCheckOff } from '../../core/routing/frr-spec.ts';
 import { managedOf } from '../../core/routing/managed-object.ts';
+import { updateOvnk } from '../services/bgp/ovnk.ts';
 import { changeNode, nextHops, routed } from '../services/bgp/routed.ts';
 import { advertisements, fabricNode, router, tenant } from './direct/fabric.ts';
 import { frrObject, objectOf, said } from './direct/hand-written.ts';
@@ -88,7 +89,10 @@ describe('a password of FRR', () => {
     const edited = home.spec.replaceAll('"address"', `"password":"${SECRET}","address"`);
     const hidden = logged(JSON.parse(edited)).spec;
     cluster.put('FRRConfiguration', home.name, { spec: hidden, generation: 2 });
+    // Beside a copy with the password, frr-k8s refuses its removal.
+    updateOvnk(cluster);
     await cluster.rest();
+    await cluster.pass(10_000);
     await changeNode(cluster, 'worker-a', { drainReason: 'annotation' }).rest();
     const specs = [...cluster.objects.values()].map((object) => object.spec);
     assert.deepEqual(

@@ -52,7 +52,7 @@ async function stoppedBy(typo: Typo): Promise<{ cluster: BgpBench; previous: Bgp
   silence(cluster, 0);
   cluster.reportsDelayed = false;
   await cluster.rest();
-  await cluster.pass(15 * MINUTE);
+  await cluster.pass(5 * MINUTE);
   assert.equal(nextHops(cluster), 'b');
   return { cluster, previous };
 }

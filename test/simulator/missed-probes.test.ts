@@ -82,13 +82,16 @@ describe('a correct edit of all racks', () => {
       assert.ok(isCurrent(racks.state, 'n2'));
     });
 
-  it('goes on when its first router dies', async () => {
+  it('goes on in the other rack when its first router dies', async () => {
     const racks = await routedRacks(TWO_RACKS);
     racks.edit({ holdSeconds: 60 });
     while (racks.hops(FIRST).includes('n1')) await racks.state.run(500);
     racks.fleet.powerOff('n1');
-    await racks.pass(20);
-    assert.ok(['n2', 'n4', 'n5'].every((node) => isCurrent(racks.state, node)));
+    assert.equal(await racks.outageSeconds(20), 0);
+    assert.ok(['n2', 'n5'].every((node) => isCurrent(racks.state, node)));
+    racks.fleet.powerOn('n1');
+    assert.equal(await racks.outageSeconds(6), 0);
+    racks.assertFinished();
   });
 
   it('goes on in the other racks when the only router of one dies in its turn', async () => {

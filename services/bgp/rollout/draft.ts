@@ -14,7 +14,11 @@ import {
 import { isTurnLabel, type Turn, turnLabels, turnsOn } from '../../../core/routing/turn-labels.ts';
 import { areIncompatible } from '../../../core/routing/frr-merge.ts';
 import { type DesiredContent, frrLabels } from '../state/object.ts';
+import type { PendingTimes } from '../state/condition.ts';
 import type { State } from '../state/state.ts';
+
+/** The watcher shows the repair of an object within this time. */
+const MAX_RESTORE_MS: number = 5_000;
 
 export const haveSameMembers = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean =>
   a.size === b.size && a.isSubsetOf(b);
@@ -40,7 +44,7 @@ export class Draft {
   readonly #state: State;
 
   constructor(
-    state: State,
+    { state, times }: { readonly state: State; readonly times: PendingTimes },
     name: string,
     observed: ManagedObject | undefined,
     decided: Pick<ManagedObject, 'labels' | 'spec'>,
@@ -56,7 +60,7 @@ export class Draft {
     this.turns = turnsOn(decided);
     const { nodeSelector } = parseFrrSpec(decided.spec);
     this.spec = withNodeSelector(this.#runningSpec() ?? decided.spec, nodeSelector);
-    if (this.#canBeRestored(decided.spec)) this.spec = decided.spec;
+    if (this.#canBeRestored(decided.spec, times)) this.spec = decided.spec;
     this.isAltered = this.turns.size === 0 && areIncompatible(this.spec, decided.spec);
   }
 
@@ -68,10 +72,12 @@ export class Draft {
     return this.servedNodes.size > 0 ? this.observed?.spec : undefined;
   }
 
-  /** The publisher undoes the edit of another client, unless a copy has its settings by now. */
-  #canBeRestored(decided: string): boolean {
-    const isAtRest = this.turns.size === 0 && !this.#state.copies.has(this.name);
-    return isAtRest && areIncompatible(this.spec, decided);
+  /** The publisher undoes the edit of another client, unless frr-k8s refuses that beside a copy. */
+  #canBeRestored(decided: string, times: PendingTimes): boolean {
+    if (this.turns.size > 0 || !areIncompatible(this.spec, decided)) return false;
+    return (
+      !this.#state.copies.has(this.name) || !times.isOver(`restoring/${this.name}`, MAX_RESTORE_MS)
+    );
   }
 
   /** The cluster shows its nodes and its turns. */

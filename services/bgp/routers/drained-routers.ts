@@ -25,6 +25,7 @@ import {
 import { isTurnLabel } from '../../../core/routing/turn-labels.ts';
 import { list } from '../../../core/sentences.ts';
 import { leavingRouters } from './router-drain.ts';
+import type { Standings } from '../state/standing.ts';
 import type { State } from '../state/state.ts';
 import {
   absent,
@@ -39,11 +40,12 @@ const object = 'FRRConfiguration';
 
 export function withDrains(
   state: State,
+  standings: Standings,
   planned: readonly DesiredObject[],
 ): readonly DesiredObject[] {
   const existing = drainedObjectNames(state);
   if (state.drained.size === 0 && existing.length === 0) return planned;
-  const leaving = leavingRouters(state, planned);
+  const leaving = leavingRouters(state, standings, planned);
   const desired = [...planned, ...standingDecisions(state, planned)].flatMap((zone) =>
     zone.object === object && zone.desired === 'present' ? split(state, zone, leaving) : [zone],
   );

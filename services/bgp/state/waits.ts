@@ -5,15 +5,16 @@
 
 /** A router's name follows the word, and sometimes its object or the edit. */
 type OfRouter =
-  | ('down' | 'connecting' | 'sessionless' | 'failing' | 'away')
+  | ('down' | 'connecting' | 'sessionless' | 'failing' | 'away' | 'asked')
   | ('reported' | 'closed' | 'changing' | 'unclosed' | 'uncovered' | 'returning' | 'joined')
-  | ('unloaded' | 'loaded' | 'witnessed' | 'spared')
-  | ('lost' | 'failed' | 'partner' | 'retried');
+  | ('lost' | 'failed' | 'partner' | 'back' | 'retried');
 
 /** The name of a zone, an object or an edit follows the word. */
-type OfObject = 'zone' | 'excused' | 'arriving' | 'routers' | 'altered' | 'move';
+type OfObject = 'zone' | 'excused' | 'arriving' | 'routers' | 'restoring' | 'altered' | 'move';
 
-type OfConfig = 'Ready' | 'partner' | 'alone' | 'denied' | 'had-timers' | 'routes';
+type OfConfig =
+  | ('Ready' | 'partner' | 'alone' | 'denied' | 'had-timers' | 'routes')
+  | ('inquiring' | 'answers' | 'ceased' | 'unanswered');
 
 type OfRouting =
   | ('first-advertised' | 'unloaded' | 'all-unloaded' | 'PodAddressesKept')

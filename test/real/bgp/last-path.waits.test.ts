@@ -5,7 +5,7 @@ import { removeFolder, temporaryFolder } from '../../../dev/controlplane/leftove
 import { openOvnk } from '../../../dev/emulators/ovnk/ovnk.ts';
 import { afterEachTest, steps } from '../../hooks.ts';
 import { lacks } from '../../lacks.ts';
-import { hasRelease, unpackRelease } from '../../released.ts';
+import { hasRelease, LAST_RELEASE, unpackRelease } from '../../released.ts';
 import { TIMEOUT_MS } from '../../seeds.ts';
 import { describeRealBgp } from './describe.ts';
 import { openRoutedSite, type RoutedSite, slowPollMs } from './routed-site.ts';
@@ -36,12 +36,11 @@ describeRealBgp('a routed network with real FRR', function (ground) {
   this.timeout(TIMEOUT_MS * 1.5);
   steps();
   let folder = '';
-  let checkout = '';
   let site: RoutedSite;
   before(async function () {
     if (!(await hasRelease(RELEASE))) lacks(this, 'this clone lacks the released commits');
     folder = temporaryFolder();
-    checkout = await unpackRelease(RELEASE, folder);
+    const checkout = await unpackRelease(RELEASE, folder);
     site = await openRoutedSite(ground(), { pollMs: slowPollMs, bgp: {}, checkout });
   });
   after(async () => {
@@ -107,8 +106,9 @@ describeRealBgp('a routed network with real FRR', function (ground) {
     await system.delete('routeadvertisements', 'theirs');
   });
 
-  it(`keeps a route when ${RELEASE} is upgraded in the middle of a wrong edit`, async () => {
+  it('keeps a route when the last release is upgraded in the middle of a wrong edit', async () => {
     const { system } = site;
+    const checkout = await unpackRelease(LAST_RELEASE, folder);
     await system.services.stop();
     // Without OVN-Kubernetes the copies stay, so the release waits after its first step.
     await system.ovnk.stop();
@@ -118,8 +118,8 @@ describeRealBgp('a routed network with real FRR', function (ground) {
     await sleep(RELOAD_MS);
     await system.services.stop();
     await system.startServices({ checkout, names: ['bgp', 'publisher'] });
-    const isWithdrawn = () => !('sluice.dev/advertised' in frrObject('a').metadata.labels);
-    await system.until('the first zone is withdrawn', isWithdrawn);
+    const hasTurn = (zone: string) => JSON.stringify(frrObject(zone)).includes('turn.sluice.dev/');
+    await system.until('a router has left', () => ['a', 'b'].some(hasTurn));
     await system.services.stop();
     system.ovnk = openOvnk(system.plane);
     await system.startServices({ enter: withLateWatcher });

@@ -84,6 +84,7 @@ for (const [kind, names] of Object.entries(kinds))
 
     it('replaces no drained partner once it has died', async () => {
       const cluster = await settled('ab');
+      cluster.silentReporters.add('worker-a');
       await play(cluster, first, { from: 40_000, to: Infinity });
       await changeNode(cluster, 'worker-b', { drainReason: 'annotation' }).rest();
       await cluster.pass(15_000);

@@ -14,6 +14,8 @@ import {
 } from '../publisher/bgp-decisions.ts';
 import { BgpBench } from './bench.ts';
 import { CONFIG_FINALIZER, givenAws, givenConfig, neighbor, zone, zones3 } from './givens.ts';
+import { updateOvnk } from './ovnk.ts';
+import { MINUTE, nextHops, routed, zonesWith } from './routed.ts';
 
 const inAws = (generation: number): BgpConfig =>
   givenConfig({ zones: [], aws: givenAws, generation });
@@ -182,5 +184,37 @@ describe('a CUDNBgpConfig that is deleted before FRR was enabled', () => {
     assert.equal(cluster.condition('NetworkOperatorPatched'), 'Unknown Deleting');
     assert.equal(cluster.spec('Network', 'cluster') instanceof Object, true);
     assert.equal(cluster.condition('DeletionBlocked'), 'True AWSResourcesExist');
+  });
+});
+
+describe('one edit of an FRRConfiguration by another client', () => {
+  const HOME = 'cudn-bgp-us-east-1a';
+
+  async function edited(): Promise<BgpBench> {
+    const cluster = await routed('ab');
+    const spec = cluster.object('FRRConfiguration', HOME)?.spec.replace('64512', '64999') ?? '';
+    cluster.put('FRRConfiguration', HOME, { spec });
+    return cluster;
+  }
+
+  const writtenBy = (cluster: BgpBench, from: number): readonly string[] =>
+    cluster.log
+      .slice(from)
+      .flatMap(({ event }) => (event.kind === 'ObjectObserved' ? event.observed.name : []));
+
+  it('is undone once, and begins no rollout', async () => {
+    const cluster = await edited();
+    const { length } = cluster.log;
+    await cluster.rest();
+    await cluster.pass(MINUTE);
+    assert.deepEqual([writtenBy(cluster, length), zonesWith(cluster, '64999')], [[HOME], '']);
+  });
+
+  it('is undone in a turn within seconds if a copy has got it first', async () => {
+    const cluster = await edited();
+    updateOvnk(cluster);
+    await cluster.rest();
+    await cluster.pass(10_000);
+    assert.deepEqual([zonesWith(cluster, '64999'), nextHops(cluster)], ['', 'ab']);
   });
 });

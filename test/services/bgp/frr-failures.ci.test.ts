@@ -164,8 +164,10 @@ describe('a rollout beside a mistyped raw line', () => {
     await cluster.pass(2 * MINUTE);
     cluster.reportsDelayed = false;
     await cluster.rest();
-    await cluster.pass(30 * MINUTE);
+    await cluster.pass(5 * MINUTE);
     assert.deepEqual([withMistake(cluster), nextHops(cluster)], [1, '12']);
+    await cluster.pass(30 * MINUTE);
+    assert.deepEqual([withMistake(cluster), nextHops(cluster)], [0, '012']);
   });
 
   it('does not finish with the only router', async () => {

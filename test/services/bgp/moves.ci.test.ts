@@ -79,7 +79,7 @@ async function interrupted(
   slow?: string,
 ): Promise<readonly string[]> {
   const lost = new Set<string>();
-  for (let round = 0; round < 45; round++) {
+  for (let round = 0; round < 90; round++) {
     report(cluster, slow);
     do {
       cluster.decide();
@@ -92,7 +92,8 @@ async function interrupted(
       for (const node of down) lost.add(node);
     } while (await cluster.react());
     if (isDone()) break;
-    cluster.nowMs += 20_000;
+    // An answer counts after two seconds.
+    cluster.nowMs += round % 2 === 0 ? 2_000 : 18_000;
   }
   return [...lost];
 }
@@ -139,7 +140,7 @@ describe('nodes in a cloud that get another ASN', () => {
 
   it('are no zone of their own that is down while they wait for their peers', async () => {
     const cluster = await running(false);
-    cluster.readyPods.delete('worker-a');
+    cluster.refusedAsns.add(NEW);
     edit(cluster, NEW);
     assert.deepEqual(await untilApplied(cluster, 'worker-a'), ['worker-a']);
     assert.equal(cluster.condition('SessionsEstablished'), 'False SessionsDown');

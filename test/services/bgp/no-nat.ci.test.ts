@@ -34,7 +34,7 @@ async function site({ release = '1.5', subnets = ['10.100.0.0/16'] } = {}) {
 }
 
 /** Runs step by step, and returns each node that had NAT after any step. */
-async function natDuring(cluster: BgpBench, steps = 120) {
+async function natDuring(cluster: BgpBench, steps = 150) {
   const seen = new Set<string>();
   for (let step = 0; step < steps; step++) {
     cluster.decide();

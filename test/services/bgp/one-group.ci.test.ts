@@ -18,8 +18,8 @@ async function oneGroup(others: string) {
 /** Checks the route after each step of the rollout. Returns each new size of the batch. */
 async function finish(cluster: BgpBench, afterStep = () => {}): Promise<string> {
   const sizes: number[] = [];
-  for (let step = 0; step < 400 && cluster.condition(APPLIED) !== 'True Applied'; step++) {
-    if (!(await cluster.react())) cluster.nowMs += 20_000;
+  for (let step = 0; step < 600 && cluster.condition(APPLIED) !== 'True Applied'; step++) {
+    if (!(await cluster.react())) cluster.nowMs += 4_000;
     assert.notEqual(nextHops(cluster), '');
     afterStep();
     cluster.decide();
@@ -51,7 +51,11 @@ describe('a new hold time for the only peer group', () => {
   it('keeps a route when bgp stops for an hour after each step', async () => {
     const cluster = await oneGroup('b');
     beginEdit(cluster);
+    let objects = '';
     await finish(cluster, () => {
+      const before = objects;
+      objects = JSON.stringify([...cluster.objects.values()]);
+      if (objects === before) return;
       cluster.nowMs += 60 * MINUTE;
       cluster.restart();
     });

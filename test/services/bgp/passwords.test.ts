@@ -77,8 +77,9 @@ describe('the Secret of a BGP password', () => {
 
   it('is named by a stop, which ends when the neighbor has the password', async () => {
     const cluster = await routed('ab');
-    silence(cluster, 0);
     await edit(cluster, { passwordSecret: 'bgp-1' });
+    silence(cluster, 0);
+    await cluster.rest();
     await cluster.pass(5 * MINUTE);
     assert.match(
       cluster.message(APPLIED),

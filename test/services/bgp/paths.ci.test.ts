@@ -127,16 +127,14 @@ describe('a rollout', () => {
     assert.equal(cluster.condition(APPLIED), 'True Applied');
   });
 
-  it('waits for the reports although the clock of the watcher is behind', async () => {
-    const cluster = await routed('ab');
-    await edit(cluster, { localASN: 65_002 });
-    const lateMs = (stream: string) => (stream === 'watcher' ? 5 * MINUTE : 0);
-    cluster.restart(
-      cluster.log.map((stored) => ({ ...stored, atMs: stored.atMs - lateMs(stored.stream) })),
-    );
-    await cluster.pass(2 * MINUTE);
-    assert.equal(zonesWith(cluster, '65002'), 'a');
-  });
+  for (const seconds of [14, 16, 60, 400])
+    it(`ends although the clock of the watcher is ${seconds} s behind`, async () => {
+      const cluster = await routed('ab');
+      cluster.watcherLagMs = seconds * 1_000;
+      await edit(cluster, { localASN: 65_002 });
+      await cluster.pass(30 * MINUTE);
+      assert.deepEqual([zonesWith(cluster, '65002'), nextHops(cluster)], ['ab', 'ab']);
+    });
 
   it('of a hold time is stopped if frr-k8s never reports the end of the old session', async () => {
     const cluster = await routed('ab');

@@ -33,12 +33,12 @@ async function mistyped(letters: string) {
   return cluster;
 }
 
-async function stopped(letters: string) {
+async function stopped(letters: string, minutes = 60) {
   const cluster = await mistyped(letters);
   await cluster.pass(2 * MINUTE);
   cluster.reportsDelayed = false;
   await cluster.rest();
-  await cluster.pass(60 * MINUTE);
+  await cluster.pass(minutes * MINUTE);
   return cluster;
 }
 
@@ -56,18 +56,18 @@ function advertiseToo(cluster: BgpBench, selector: object) {
 }
 
 describe('a rollout', () => {
-  it('ends with a route and a stop if the first router reports nothing about a typo', async () => {
+  it('gives a typo to no router while the first one is mute, and names that', async () => {
     const cluster = await routed('ab');
     cluster.silentReporters.add('worker-a');
     cluster.refusedAsns.add(65_010);
     await edit(cluster, { localASN: 65_010 });
-    await cluster.pass(179_000);
-    assert.deepEqual([zonesWith(cluster, '65010'), nextHops(cluster)], ['a', 'b']);
-    await cluster.pass(200_000);
-    assert.equal(nextHops(cluster), 'b');
     await cluster.pass(60 * MINUTE);
-    assert.equal(nextHops(cluster), 'b');
-    assert.equal(cluster.condition(APPLIED), 'False RolloutStopped');
+    assert.deepEqual([zonesWith(cluster, '65010'), nextHops(cluster)], ['', 'ab']);
+    assert.equal(cluster.condition(APPLIED), 'False RolloutBlocked');
+    assert.match(cluster.message(APPLIED), /frr-k8s on worker-a does not answer/);
+    assert.equal(await cluster.restart().rest(), 0);
+    await goOn(cluster);
+    assert.notEqual(zonesWith(cluster, '65010'), '');
   });
 
   it('waits three minutes for a late report before the next router follows', async () => {
@@ -134,7 +134,7 @@ describe('a rollout', () => {
   });
 
   it('goes on by itself when the stopped zone gets a session', async () => {
-    const cluster = await stopped('ab');
+    const cluster = await stopped('ab', 5);
     cluster.silentPeers.clear();
     await cluster.rest();
     await cluster.pass(15_000);
@@ -178,6 +178,7 @@ describe('a rollout', () => {
     changeNode(cluster, 'worker-b', { ready: false });
     await edit(cluster, { localASN: 65_010 });
     await cluster.pass(10 * MINUTE);
+    cluster.reportsDelayed = true;
     await changeNode(cluster, 'worker-b', { ready: true }).rest();
     await cluster.pass(2 * MINUTE);
     assert.equal(zonesWith(cluster, '65001'), 'a');

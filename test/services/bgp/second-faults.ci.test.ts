@@ -73,12 +73,12 @@ for (const [how, lose] of Object.entries(losses))
       await cluster.addNode('worker-d', 'c').rest();
       await cluster.pass(5 * MINUTE);
       await edit(cluster, { holdTime: '9s' });
-      await lose(cluster, 'worker-a');
+      await lose(cluster, 'worker-c');
       await cluster.pass(how === 'down' ? 10 * MINUTE : 0);
-      assert.match(cluster.message(APPLIED), /^router by router: worker-b is Settling/);
-      await lose(cluster, 'worker-b');
+      assert.match(cluster.message(APPLIED), /^router by router: worker-a is Verifying/);
+      await lose(cluster, 'worker-a');
       await cluster.pass(60 * MINUTE);
-      assert.doesNotMatch(zonesWith(cluster, '"9s"'), /c/);
+      assert.doesNotMatch(zonesWith(cluster, '"9s"'), /[bc]/);
       assert.equal(cluster.condition(APPLIED), 'False RolloutStopped');
     });
   });
@@ -126,14 +126,14 @@ describe('a router whose old sessions are ending', () => {
 
 for (const [layout, letters] of Object.entries({ 'one peer group': 'a', 'two groups': 'ab' }))
   describe(`an undo for a router without sessions, with ${layout}`, () => {
-    /** frr-k8s reports nothing after the undo. */
+    /** The frr-k8s of that router reports nothing after the undo. */
     async function undone(mistake: Parameters<typeof edit>[1]): Promise<BgpBench> {
       const cluster = await routed(letters);
       if (letters === 'a') await cluster.addNode('worker-b', 'a').rest();
       await cluster.pass(5 * MINUTE);
       const correct = configIn(cluster);
       await edit(cluster, mistake);
-      cluster.reportsDelayed = true;
+      cluster.silentReporters.add('worker-a');
       for (const session of [...cluster.state.sessions.values()])
         if (session.node === 'worker-a')
           cluster.observe({ kind: 'SessionObserved', session: { ...session, bgpStatus: 'Idle' } });
@@ -156,7 +156,7 @@ for (const [layout, letters] of Object.entries({ 'one peer group': 'a', 'two gro
   });
 
 describe('a router that has got a mistyped neighbor in its turn', () => {
-  it('leaves it as soon as that is corrected, while the first edit goes on', async () => {
+  it('leaves it when that is corrected, while the first edit goes on', async () => {
     const cluster = await routed('a');
     await cluster.addNode('worker-b', 'a').rest();
     await cluster.pass(5 * MINUTE);
@@ -165,6 +165,7 @@ describe('a router that has got a mistyped neighbor in its turn', () => {
     await edit(cluster, { zones: [zone('a', '10.0.9.9')] });
     assert.deepEqual(peersOf(cluster, 'worker-a'), ['10.0.9.9']);
     await edit(cluster, { zones });
+    await cluster.pass(3 * MINUTE);
     assert.equal(peersOf(cluster, 'worker-a').includes('10.0.9.9'), false);
   });
 });

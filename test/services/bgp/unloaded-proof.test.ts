@@ -26,8 +26,8 @@ const changed = (cluster: BgpBench): ReadonlySet<string> =>
 describe('a router that loads nothing after its turn', () => {
   it('no longer lets the rollout pass a second router that loads nothing', async () => {
     const cluster = await oneGroup(4);
-    for (const node of ['worker-1', 'worker-2', 'worker-3']) cluster.mistypedNodes.add(node);
     await edit(cluster, { localASN: NEW_ASN });
+    for (const node of ['worker-1', 'worker-2', 'worker-3']) cluster.mistypedNodes.add(node);
     for (let second = 0; /worker-1 is Queued/.test(cluster.message(APPLIED)); second++) {
       assert.ok(second < 600, 'the first turn ends');
       await cluster.pass(1_000);

@@ -120,6 +120,7 @@ describe('a changed session parameter', () => {
   it('is taken back when the other zone goes down before the first step is observed', async () => {
     const cluster = await running('ab');
     const hasLeft = () => isClosed((decisions(cluster, 'a') as Present).spec);
+    await cluster.pass(180_000);
     cluster.publisherStopped = true;
     edit(cluster, zones3.slice(0, 2), { localASN: 65002 });
     await cluster.rest();
@@ -267,6 +268,7 @@ describe('objects of the original operator', () => {
     cluster.addNode('worker-d', 'd');
     edit(cluster, [zone('d', '10.0.4.1'), zones3[2]!, zones3[0]!]);
     await cluster.rest();
+    await cluster.pass(60_000);
     assert.deepEqual(cluster.names('FRRConfiguration'), [
       'cudn-bgp-az-1',
       'cudn-bgp-az-3',

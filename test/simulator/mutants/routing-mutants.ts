@@ -15,7 +15,9 @@ export const routingMutants: readonly Mutant[] = [
     world: 'rollouts',
     needs: 'mistyped edit',
     patches: [
-      patch('core/routing/reports.ts', 'isNew || atMs >= reloadedMs', 'true'),
+      patch('services/bgp/state/standing.ts', 'isSettled: readMs >= loadedMs', 'isSettled: true'),
+      patch('services/bgp/rollout/progress.ts', 'isFirst && upMs <', 'false && upMs <'),
+      patch('services/bgp/rollout/cover.ts', 'copiedMs + MAX_RELOAD_MS', 'copiedMs'),
       // The wait for the end of the old sessions prevents this, too.
       patch('services/bgp/rollout/closure.ts', 'if (hasMovedOn ||', 'if (true ||'),
     ],

@@ -94,7 +94,7 @@ export const frrPod = (node: string, ready: boolean): JsonObject => ({
 export const WRONG_PASSWORD = 'mistyped';
 
 /** These Secrets are in the namespace of frr-k8s. */
-export const passwords: ReadonlyMap<string, string> = new Map([
+export const passwords: Map<string, string> = new Map([
   ['bgp-1', 'first'],
   ['bgp-2', 'second'],
   ['wrong', WRONG_PASSWORD],
