@@ -10,7 +10,8 @@ export const check = (terminal: Terminal): CommandSpec => ({
     'Checks Kubernetes, the platform, the CRD of EgressIP, other EgressIP controllers, the ' +
     'admission policy for marks, nodes, and if Sluice is installed its rights, event log, ' +
     'components, versions, clocks and health ports, and whether a range contains addresses of ' +
-    'Services or MetalLB. Warns of what slows a failover. Changes nothing. ' +
+    'Services or MetalLB. Warns of what slows a failover. It creates only inquiries for frr-k8s, ' +
+    'which that deletes at once. ' +
     'Before an installation it prints the helm install that fits the cluster. ' +
     'Exit code 1 when a check finds a problem.',
   operands: [],

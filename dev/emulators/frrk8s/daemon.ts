@@ -1,5 +1,6 @@
 /** frr-k8s on a real API server: a pod on each node, and a BGPSessionState per session. */
-import { inquiryName } from '../../../core/routing/inquiries.ts';
+import { property } from '../../../core/json.ts';
+import { INQUIRY_PEER } from '../../../core/routing/inquiries.ts';
 import { type KubeObject, Watched } from '../../cluster/watched.ts';
 import type { ControlPlane } from '../../controlplane/controlplane.ts';
 import { keepPolling } from '../../controlplane/wait.ts';
@@ -150,10 +151,13 @@ class Frr implements FrrDouble {
 
   /** The real one reads FRR for each new BGPSessionState, and deletes one without a neighbor. */
   async #answerInquiries(): Promise<void> {
-    for (const [node, { speaker }] of this.#pods) {
-      if (!this.#states.objects.has(inquiryName(node))) continue;
-      await this.#plane.api.call('DELETE', `${sessionStates}/${inquiryName(node)}`);
-      speaker.pollSoon();
+    for (const [name, { metadata }] of this.#states.objects) {
+      const label = (key: string): unknown =>
+        property(metadata, 'labels', `frrk8s.metallb.io/${key}`);
+      const pod = this.#pods.get(String(label('node')));
+      if (pod === undefined || label('peer') !== INQUIRY_PEER) continue;
+      await this.#plane.api.call('DELETE', `${sessionStates}/${name}`);
+      pod.speaker.pollSoon();
     }
   }
 
