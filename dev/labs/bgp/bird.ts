@@ -9,17 +9,28 @@ import { type Neighbor, type NeighborOptions, type NeighborSpec, newNeighbor } f
 export const birdObstacle = (): string =>
   missingCommands(['bird']) && 'BIRD is not installed; on Debian: apt-get install bird2';
 
-export function newBird(ground: Entrance, spec: NeighborSpec, options: NeighborOptions): Neighbor {
+export interface Bird extends Neighbor {
+  /** Changes the ASN that it expects of all nodes, as an administrator does while it runs. */
+  expectAsn(nodeAsn: number): Promise<void>;
+}
+
+export function newBird(ground: Entrance, spec: NeighborSpec, options: NeighborOptions): Bird {
   const { folder } = options;
+  const config = join(folder, 'bird.conf');
+  const socket = join(folder, 'bird.ctl');
   const boot = (): Promise<Box> => {
-    const config = join(folder, 'bird.conf');
     mkdirSync(folder, { recursive: true });
     writeFileSync(config, configuration(spec, options));
-    const bird = ['bird', '-f', '-c', config, '-s', join(folder, 'bird.ctl')];
+    const bird = ['bird', '-f', '-c', config, '-s', socket];
     const script = [join(import.meta.dirname, 'plain.sh'), ...bird] as const;
     return startBox(ground, { name: spec.name, folder, script });
   };
-  return newNeighbor(spec, options, boot);
+  const neighbor = newNeighbor(spec, options, boot);
+  const expectAsn = async (nodeAsn: number): Promise<void> => {
+    writeFileSync(config, configuration(spec, { ...options, nodeAsn }));
+    await neighbor.run('birdc', '-s', socket, 'configure');
+  };
+  return { ...neighbor, expectAsn };
 }
 
 function configuration({ address }: NeighborSpec, options: NeighborOptions): string {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type ControlPlane, startControlPlane } from '../../controlplane/controlplane.ts';
 import { FRR_NAMESPACE } from '../../emulators/frrk8s/objects.ts';
 import type { Box } from '../box.ts';
-import { newBird } from './bird.ts';
+import { type Bird, newBird } from './bird.ts';
 import { applyFrrCrds, type FrrCrdShape } from './crds.ts';
 import type { Ground } from './ground.ts';
 import type { Neighbor, NeighborOptions, NeighborSpec } from './neighbor.ts';
@@ -64,6 +64,7 @@ export interface Rig {
   readonly plane: ControlPlane;
   readonly nodes: readonly RouterNode[];
   readonly upstreams: readonly Upstream[];
+  readonly birds: readonly Bird[];
   /** The upstreams, and those with BIRD. */
   readonly neighbors: readonly Neighbor[];
   readonly sessions: Sessions;
@@ -86,6 +87,7 @@ export async function startRig(ground: Ground, options: RigOptions = {}): Promis
   const sessions = new Sessions(plane, namespace);
   const nodes: RouterNode[] = [];
   const upstreams: Upstream[] = [];
+  const birds: Bird[] = [];
   const neighbors: Neighbor[] = [];
   /** By the node whose link it is. */
   const switches = new Map<string, Box>();
@@ -120,9 +122,10 @@ export async function startRig(ground: Ground, options: RigOptions = {}): Promis
     await Promise.all(specs.map(boot));
     for (const spec of specs) {
       const own = spec.upstreams.map((one) => newUpstream(ground, one, optionsOf(spec, one)));
-      const birds = spec.birds?.map((one) => newBird(ground, one, optionsOf(spec, one))) ?? [];
+      const ownBirds = spec.birds?.map((one) => newBird(ground, one, optionsOf(spec, one))) ?? [];
       upstreams.push(...own);
-      neighbors.push(...own, ...birds);
+      birds.push(...ownBirds);
+      neighbors.push(...own, ...ownBirds);
     }
     await Promise.all(neighbors.map((neighbor) => neighbor.start()));
   } catch (error) {
@@ -151,7 +154,7 @@ export async function startRig(ground: Ground, options: RigOptions = {}): Promis
   };
   const reboot = (name: string): Promise<void> => powerOff(name).then(() => powerOn(name));
   const power = { powerOff, powerOn, reboot };
-  return { plane, nodes, upstreams, neighbors, sessions, stop, ...power, ...parts };
+  return { plane, nodes, upstreams, birds, neighbors, sessions, stop, ...power, ...parts };
 }
 
 function named<T extends { readonly name: string }>(all: readonly T[], name: string): T {
