@@ -1,7 +1,6 @@
 /**
  * At any time, by the router's table: Sluice takes a network's last path only where the change
- * allows nothing else. Then `plan` has exited with 2, or the spare was deleted after the edit and
- * not replaced in time.
+ * allows nothing else. Then `plan` has exited with 2.
  */
 import { bgpPlanOf, missingForBgpPlan } from '../../../analysis/plan.ts';
 import { Snapshot } from '../../../analysis/snapshot.ts';
@@ -27,8 +26,6 @@ const NAME = 'anytime-last-path';
 const IN_FLIGHT_MS = 15_000;
 /** The probes find a dead router within this time. */
 const MAX_PROBING_MS = 4_000;
-/** The manual gives a deleted router this long to be replaced. */
-const REPLACEMENT_MS: number = 600_000;
 
 export function lastPath(): Checker {
   let routed: readonly string[] = [];
@@ -55,8 +52,6 @@ export function lastPath(): Checker {
       if (!isLost) return;
       if (isAnnounced) state.sometimes('plan announced the loss of the only path');
       else if (hasPathJustFailed(state)) state.sometimes('the last path died with its router');
-      else if (hasNoSpare(state) && isSpareUnreplaced(state, editedMs))
-        state.sometimes('the only router took its turn after its spare was deleted');
       else if (hasNoSpare(state))
         state.fail(NAME, 'the only path is gone, and plan did not say so');
       else state.fail(NAME, 'the router has no route, although the cluster has a second path');
@@ -84,12 +79,6 @@ function hasNoSpare(state: Simulation): boolean {
       ...zones.flatMap((zone) => [zone.remoteASN, zone.secondASN]),
     ].join();
   return routers.length === 1 && history.some((old) => sessionsOf(old) !== sessionsOf(settings));
-}
-
-function isSpareUnreplaced(state: Simulation, editedMs: number): boolean {
-  const deletion = stepsSoFar(state).findLast(({ kind }) => kind === 'old router deleted');
-  if (deletion === undefined || deletion.atMs < editedMs) return false;
-  return state.scheduler.nowMs >= deletion.atMs + REPLACEMENT_MS;
 }
 
 /** Whether `sluice plan` would have withheld exit code 0, a moment before this edit. */

@@ -5,10 +5,9 @@ import type { Step } from '../plan.ts';
 import { passwords, zoneOf } from '../routing/objects.ts';
 import { BEGINNING_MS, type Simulation } from '../simulation.ts';
 import { type Administrator, IPV6_SUBNET, SUBNET } from './administrator.ts';
-import { LATE_REPORT_MS } from './delays.ts';
 import { BOOT_MS } from './fleet.ts';
 import { neighborsIn } from './settings.ts';
-import { outagesMs, silencesMs } from './steps.ts';
+import { outagesMs } from './steps.ts';
 
 export const administratorOf = (state: Simulation): Administrator =>
   must(state.administrator, 'an administrator');
@@ -90,9 +89,7 @@ const delaysMs: ReadonlyMap<Step['kind'], number> = new Map([
   ...outagesMs,
   // OVN-Kubernetes updates no route while a router boots.
   ['router added', BOOT_MS],
-  ...silencesMs,
-  // Its sessions may have ended in the dropout, so their reports count only three minutes later.
-  ['router drops out', 20_000 + LATE_REPORT_MS],
+  ['router drops out', 20_000],
 ]);
 
 /** When all faults are over that have begun until then. */
