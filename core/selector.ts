@@ -88,7 +88,7 @@ export function selectorInAnnotation(text: string): LabelSelector {
 }
 
 /** The API server has a selector that it does not show, and that any write would erase. */
-export const isSelectorHidden = ({ selectorSource }: EgressIP): boolean =>
+export const isSelectorHidden = ({ selectorSource }: Pick<EgressIP, 'selectorSource'>): boolean =>
   selectorSource === 'hidden' || selectorSource === 'unknown';
 
 /** Splits at commas outside of parentheses. */

@@ -6,7 +6,9 @@ import {
   PREFER,
   REBALANCE,
 } from '../../../core/annotations.ts';
+import { withAvoidLine } from '../../../core/avoid.ts';
 import type { EgressIP } from '../../../core/events/fact.ts';
+import { withoutExclusion } from '../../../core/exclusion.ts';
 import {
   compile,
   isSelectorHidden,
@@ -41,7 +43,9 @@ export function policyOf(egressIP: EgressIP): Policy {
 function describeOverruled({ annotations, nodeSelector, selectorSource }: EgressIP): string {
   const text = annotations[EGRESS_NODE_SELECTOR];
   if (text === undefined || selectorSource !== undefined) return '';
-  if (compile(selectorInAnnotation(text)).text === compile(nodeSelector).text) return '';
+  const pool = selectorInAnnotation(text);
+  const texts = [pool, withAvoidLine(pool)].map((one) => compile(one).text);
+  if (texts.includes(compile(withoutExclusion(nodeSelector)).text)) return '';
   return invalid(annotations, EGRESS_NODE_SELECTOR, 'either it or spec.egressNodeSelector');
 }
 

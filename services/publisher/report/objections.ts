@@ -142,6 +142,9 @@ function crdObjection(answer: KubeAnswer | undefined): Objection | undefined {
   return { kind: 'old-crd', about: '', text };
 }
 
+export const crdKeepsSelectors = (answers: Answers): boolean =>
+  hasField(bodyAt(answers, evidence.crd), 'spec', 'egressNodeSelector');
+
 /** Whether the status of an EgressIP can have conditions. If the CRD cannot be read, it cannot. */
 export const crdKeepsConditions = ({ status, body }: KubeAnswer): boolean =>
   status === 200 && hasField(body, 'status', 'conditions');

@@ -58,6 +58,8 @@ export class Standing {
   /** Undefined until all evidence has been read once. */
   found: Found | undefined;
   builtIn: BuiltIn = 'unknown';
+  /** The CRD of EgressIP is known to have `egressNodeSelector`. */
+  keepsSelectors: boolean = false;
   /** As in `WayReported`. */
   poolsLeaderMs: number | undefined;
 

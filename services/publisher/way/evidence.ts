@@ -1,9 +1,8 @@
 /** What each way reads of the cluster, and what it finds there. */
 import type { Way } from '../../../core/ways.ts';
-import { evidencePaths, managerPaths, objectionsOf } from '../report/objections.ts';
+import { evidence, evidencePaths, managerPaths, objectionsOf } from '../report/objections.ts';
 import {
   type Answers,
-  infrastructurePath,
   labelPolicyPaths,
   labelPolicyRefusals,
   poolsPaths,
@@ -26,18 +25,18 @@ const byNeed: Readonly<Record<Way['needs'], Evidence>> = {
     }),
   },
   'status-policy': {
-    paths: [...managerPaths, ...poolsPaths],
+    paths: [evidence.crd, ...managerPaths, ...poolsPaths],
     found: (answers, { platform }) => ({
       objections: [],
       refusals: poolsRefusals(answers, platform),
     }),
   },
   'label-policy': {
-    paths: [infrastructurePath, ...managerPaths, ...labelPolicyPaths],
+    paths: [...evidencePaths, ...labelPolicyPaths],
     found: (answers) => ({ objections: [], refusals: labelPolicyRefusals(answers) }),
   },
   nothing: {
-    paths: [infrastructurePath, ...managerPaths],
+    paths: evidencePaths,
     found: () => ({ objections: [], refusals: [] }),
   },
 };

@@ -11,7 +11,7 @@ import type { Standing } from '../state/standing.ts';
 import type { State } from '../targets/kinds.ts';
 
 /** When the leading cluster manager took its Lease; 0 = no Lease shows that. */
-function leaderSinceMs(answers: Answers): number {
+export function leaderSinceMs(answers: Answers): number {
   const times = managersIn(answers).map(({ lease }) =>
     parseTimeMs(property(answers.get(lease)?.body, 'spec', 'acquireTime')),
   );

@@ -3,7 +3,7 @@ import { property } from '../../../core/json.ts';
 import type { KubeAnswer } from '../../../core/ports.ts';
 import type { Looked, Saved, WayAction } from '../reconcile/actions.ts';
 import { readAt } from '../reconcile/unobserved.ts';
-import { builtInOf } from '../report/objections.ts';
+import { builtInOf, crdKeepsSelectors } from '../report/objections.ts';
 import { hasWebhook } from '../report/refusals.ts';
 import type { EvidenceSettings } from '../state/standing.ts';
 import { egressKinds, type State, written } from '../targets/kinds.ts';
@@ -75,16 +75,18 @@ export function finishLook(state: State, { answers, unsaved, atMs }: Looked): vo
     standing.unsaved = unsaved;
   }
   const obstacle = obstacleTo(state, true);
+  const keptSelectors = standing.keepsSelectors;
   const wasPaused = standing.pause !== undefined;
   judge(standing, way, evidenceOf(way, settings).found(all, settings, atMs));
   standing.awaitsEvidence = false;
   if (wasPaused !== (standing.pause !== undefined)) compareAgain(state);
   standing.builtIn = builtInOf(all, atMs);
+  standing.keepsSelectors = crdKeepsSelectors(all);
   standing.poolsLeaderMs = poolsLeaderOf(state, all);
   observeWebhook(standing, hasWebhook(all));
   scheduleDryRuns(state);
   reviewUnmarked(state);
-  if (obstacle !== obstacleTo(state, true))
+  if (obstacle !== obstacleTo(state, true) || keptSelectors !== standing.keepsSelectors)
     for (const { egressIP } of state.claims.claims.values()) state.enqueue(egressIP);
   reportWay(state);
 }

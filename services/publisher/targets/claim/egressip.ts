@@ -15,6 +15,7 @@ import {
 } from '../../../../core/events/claims.ts';
 import type { EgressIP, LabelSelector } from '../../../../core/events/fact.ts';
 import { everything } from '../../../../core/events/label-selector.ts';
+import { withoutExclusion } from '../../../../core/exclusion.ts';
 import {
   isObject,
   type JsonObject,
@@ -30,6 +31,7 @@ import {
   compile,
   EVERY_NODE,
   isDefaultSelector,
+  isSelectorHidden,
   selectorInAnnotation,
 } from '../../../../core/selector.ts';
 import type { WriteRequests } from '../../reconcile/actions.ts';
@@ -51,11 +53,19 @@ interface Shape {
   readonly namespaces: string;
   readonly pods: string;
   readonly nodes: string;
+  /** Only the annotation has that selector, and the built-in controller does not read it. */
+  readonly lacksField: boolean;
 }
 
 type Spec = Pick<
   EgressIP,
-  'uid' | 'claim' | 'addresses' | 'namespaceSelector' | 'podSelector' | 'nodeSelector'
+  | 'uid'
+  | 'claim'
+  | 'addresses'
+  | 'namespaceSelector'
+  | 'podSelector'
+  | 'nodeSelector'
+  | 'selectorSource'
 >;
 
 export const shapeOf = (spec: Spec): Shape => ({
@@ -64,13 +74,21 @@ export const shapeOf = (spec: Spec): Shape => ({
   addresses: spec.addresses,
   namespaces: compile(spec.namespaceSelector ?? everything).text,
   pods: compile(spec.podSelector ?? everything).text,
-  nodes: nodesText(spec.nodeSelector),
+  // A selector that an older CRD hides must be written again, for the sake of its annotation.
+  nodes: nodesText(isSelectorHidden(spec) ? undefined : spec.nodeSelector),
+  lacksField: spec.selectorSource === 'annotation',
 });
 
 /** In the syntax of the annotation, which has no empty selector: no node has this label. */
 function nodesText(selector: LabelSelector | undefined): string {
-  const { text } = compile(selector);
+  // The term of `sluice rebalance` is left to that command.
+  const { text } = compile(withoutExclusion(selector));
   return text === EVERY_NODE ? '!sluice.dev/no-node' : text;
+}
+
+interface Platform {
+  readonly hasPlaceholders: boolean;
+  readonly keepsSelectors: boolean;
 }
 
 export const claimPath = (key: string): string =>
@@ -105,6 +123,7 @@ export class ClaimEgressIP extends ClaimTarget<Shape> {
       namespaceSelector: selectorIn(property(spec, 'namespaceSelector')),
       podSelector: selectorIn(property(spec, 'podSelector')),
       nodeSelector: isAnnotated ? selectorInAnnotation(text) : field,
+      ...(isAnnotated && { selectorSource: 'annotation' }),
     });
   }
 
@@ -112,7 +131,7 @@ export class ClaimEgressIP extends ClaimTarget<Shape> {
   stepTo(
     decided: ClaimDecided,
     claimUid: string | undefined,
-    hasPlaceholders: boolean,
+    { hasPlaceholders, keepsSelectors }: Platform,
     newKey: string | undefined,
   ): ClaimStep | undefined {
     const { known } = this;
@@ -125,7 +144,8 @@ export class ClaimEgressIP extends ClaimTarget<Shape> {
     const keyDigest = known ? known.owner?.keyDigest : newKey && digestOf(newKey);
     const spec = specOf(this.name, uid, { keyDigest, ...allocation });
     const shape = shapeOf(spec);
-    if (same(known, shape)) return undefined;
+    const isAsDecided = same(known, { ...shape, lacksField: known?.lacksField && !keepsSelectors });
+    if (isAsDecided) return undefined;
     const content = JSON.stringify(shape);
     const { addresses } = spec;
     if (known !== undefined) {
