@@ -22,8 +22,9 @@ export function hasField(crd: unknown, part: 'spec' | 'status', field: string): 
 }
 
 /**
- * OVN-Kubernetes got the field and obeys it since 1.5. Sluice's own CRD, which alone has
- * conditions, has the field beside any release, so it shows nothing.
+ * OVN-Kubernetes got the field and obeys it since 1.5, but OpenShift may leave it out of the CRD.
+ * Sluice's own CRD, which alone has conditions, has the field beside any release, so it shows
+ * nothing.
  */
 export function readingShownBy(crd: unknown): Reading | undefined {
   if (crd === undefined || hasField(crd, 'status', 'conditions')) return undefined;

@@ -30,10 +30,12 @@ import { benchSilentNodes, benchWatcher } from './watcher.ts';
 import { benchWebhook } from './webhook.ts';
 import { benchWidth } from './width.ts';
 import { benchYear } from './year.ts';
+import { benchZones } from './zones.ts';
 
 export const parts: Readonly<Record<string, Part>> = {
   assigner: computing(benchAssigner),
   headroom: computing(benchHeadroom),
+  'zones-of-pools': computing(benchZones),
   claims: computing(benchClaims),
   'one-egressip': computing(benchOneEgressIP),
   probes: computing(benchProbes),

@@ -267,7 +267,7 @@ spec:
                   x-kubernetes-map-type: atomic
                   description: >-
                     Selects the nodes that may host the addresses. It is passed on to each EgressIP.
-                    In assist, it needs OVN-Kubernetes 1.5 or later.
+                    In assist, it needs a platform whose CRD of EgressIP has that field.
                   properties:
                     matchLabels:
                       type: object

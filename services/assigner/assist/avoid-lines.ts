@@ -18,6 +18,11 @@ export class AvoidLines {
     return this.#byText.size > 0;
   }
 
+  /** Undefined = its selector has no line. */
+  nodesOf(egressIP: EgressIPState): ReadonlySet<NodeState> | undefined {
+    return this.#byEgressIP.get(egressIP)?.nodes;
+  }
+
   /** `selector` = undefined: it has no line. Returns the nodes that have joined or left a pool. */
   trackEgressIP(
     egressIP: EgressIPState,

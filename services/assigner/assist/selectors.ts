@@ -27,7 +27,10 @@ export function ownSelectorOf({ nodeSelector, selectorSource }: EgressIP): OwnSe
 }
 
 /** The nodes that the EgressIP may use under every reading that is still possible. */
-export function certainSelector({ reading }: State, { own }: EgressIPState): Selector {
+export function certainSelector(
+  { reading }: Pick<State, 'reading'>,
+  { own }: Pick<EgressIPState, 'own'>,
+): Selector {
   if (own === undefined || reading === 'ignored') return compile(undefined);
   if (reading === 'obeyed' || own.requiresLabel) return own.selector;
   const matchExpressions = [...own.field.matchExpressions, ...defaultSelector.matchExpressions];

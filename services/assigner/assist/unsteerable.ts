@@ -2,6 +2,7 @@
 import { adviceOnLine, describeMissingLine } from '../../../core/avoid-advice.ts';
 import { BUILT_IN } from '../../../core/sentences.ts';
 import { type Advice, Instruction, prefixed } from '../../../core/shell.ts';
+import { lacksPlace } from '../claims/pinned.ts';
 import type { EgressIPState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
 
@@ -32,7 +33,8 @@ export function describeUnsteerable(state: State, egressIP: EgressIPState): Advi
   if (lacksLine(state, egressIP))
     return prefixed(`${describeMissingLine(name)}; `, adviceOnLine(observed));
   if (own?.selector.problem !== undefined) return `${cannot}, because its selector is invalid`;
-  // The line of a claim is on its way.
-  if (observed.claim !== undefined && (egressIP.group?.matching ?? 0) > 1) return '';
-  return `${cannot}, because its selector matches no other node`;
+  if (observed.claim === undefined || (egressIP.group?.matching ?? 0) <= 1)
+    return `${cannot}, because its selector matches no other node`;
+  // Otherwise the line of the claim is on its way.
+  return lacksPlace(state, egressIP) ? `${cannot}, because no other node has room for it` : '';
 }

@@ -25,7 +25,7 @@ import {
 } from './conditions.ts';
 import { grantRefusal } from './grant.ts';
 import { areRecorded, tenantOf, userOf } from './holds.ts';
-import { hostsOf, nodesFor, selectorOfClaims } from './hosts.ts';
+import { hostsOf, nodesFor, selectorOfClaim } from './hosts.ts';
 import { addressesIn, type Entry, type Release } from './state.ts';
 
 export interface Verdict extends Pick<ClaimDecided, 'allocation' | 'write' | 'isGranted'> {
@@ -182,7 +182,7 @@ const releaseOf = (range: string, all: readonly string[]): Release => ({
 /** What is invalid or refused is not passed on: the EgressIP keeps what it has. */
 function allocationOf(
   state: State,
-  { egressIP, decided }: Entry,
+  { key, egressIP, decided }: Entry,
   claim: Claim,
   addresses: readonly string[],
   pods: Refusal | undefined,
@@ -191,7 +191,7 @@ function allocationOf(
   const last = egressIP ?? decided?.allocation;
   const podSelector = pods === undefined ? claim.podSelector : usable(last?.podSelector);
   const pool = range?.invalid === '' ? range.spec.nodeSelector : last?.nodeSelector;
-  const nodeSelector = pool && selectorOfClaims(state, pool);
+  const nodeSelector = pool && selectorOfClaim(state, key, pool);
   return {
     range: claim.range,
     namespaceUid: claim.namespaceUid,

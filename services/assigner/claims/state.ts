@@ -123,6 +123,8 @@ export class Claims {
   readonly hosts = new Map<string, Hosts>();
   /** The ranges whose claims get the line for assist, as of the last decision on the ranges. */
   withLine: readonly string[] = [];
+  /** The keys of the claims that go without that line during a drain (`pinned.ts`). */
+  pinned: ReadonlySet<string> = new Set();
   /** No address of the group below this one is free, until something is released. */
   readonly lowest = new Map<GroupLayout, bigint>();
   /** Undefined until the first claim needs it. */

@@ -64,17 +64,22 @@ interface IneligibleHost {
   readonly because: string;
 }
 
-/** The built-in controller does not read the annotation that names the pool of an EgressIP. */
-export function outsidePoolOf(
+/**
+ * The addresses that the built-in controller keeps on nodes outside their selector. It reads no
+ * annotation, and an older one ignores the field, or has a CRD that hides it.
+ */
+export function outsideSelectorOf(
   state: State,
-  { observed, assignments }: EgressIPState,
+  { observed, assignments, group }: EgressIPState,
 ): readonly IneligibleHost[] {
-  if (!state.follows || observed?.selectorSource !== 'annotation') return [];
-  const pool = compile(observed.nodeSelector);
+  if (!state.follows || observed === undefined || observed.selectorSource === 'unknown') return [];
+  const isObeyed = state.reading === 'obeyed' && observed.selectorSource === undefined;
+  const selector = isObeyed && group ? group.selector : compile(observed.nodeSelector);
+  if (selector.problem !== undefined) return [];
   return [...assignments].flatMap(([address, { node }]) => {
     const host = state.nodes.get(node);
-    if (host?.usable !== true || pool.matches(host.labels)) return [];
-    return { address, node, because: `${node} does not match ${pool.description}` };
+    if (host?.exists !== true || selector.matches(host.labels)) return [];
+    return { address, node, because: `${node} does not match ${selector.description}` };
   });
 }
 
@@ -85,7 +90,9 @@ export function ineligibleHostsOf(
 ): readonly IneligibleHost[] {
   if (!state.follows) return [];
   const found: IneligibleHost[] = [];
+  const outside = new Set(outsideSelectorOf(state, egressIP).map(({ address }) => address));
   for (const [address, { node }] of egressIP.assignments) {
+    if (outside.has(address)) continue;
     if (state.nodes.get(node)?.usable !== true || !egressIP.requested.has(address)) continue;
     const because = whyNotKept(state, egressIP, address);
     if (because !== undefined) found.push({ address, node, because });

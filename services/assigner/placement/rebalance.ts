@@ -1,8 +1,8 @@
 /** Moves addresses to nodes with fewer of them: only if the EgressIP asks for it, and slowly. */
 import type { Address } from '../../../core/address.ts';
-import type { EgressIPState } from '../state/entities.ts';
+import type { EgressIPState, NodeState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
-import { candidatesFor } from './candidates.ts';
+import { type Candidate, candidatesFor } from './candidates.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -25,6 +25,17 @@ export function rebalance(state: State, egressIP: EgressIPState): void {
  * A node with at least two addresses fewer, so that moving back is never an improvement. An address
  * does not leave a secondary network, a preferred node or a node in service for a worse one.
  */
+export function isBetter(
+  { prefer }: EgressIPState,
+  address: Address,
+  from: NodeState,
+  { node, network, preferred }: Candidate,
+): boolean {
+  if (node.draining || node.cordoned || node.load + 2 > from.load) return false;
+  if (network === 'ovn' && from.networkOf(address)?.kind === 'secondary') return false;
+  return preferred || prefer?.matches(from.labels) !== true;
+}
+
 function betterNode(
   state: State,
   egressIP: EgressIPState,
@@ -34,11 +45,8 @@ function betterNode(
   if (assignment === undefined || egressIP.justAssigned.has(address.text)) return undefined;
   const from = state.node(assignment.node);
   const [best] = candidatesFor(state, egressIP, address, 1);
-  if (best === undefined || best.node.draining || best.node.cordoned) return undefined;
+  if (best === undefined || !isBetter(egressIP, address, from, best)) return undefined;
   const { name, load } = best.node;
-  if (load + 2 > from.load) return undefined;
-  if (best.network === 'ovn' && from.networkOf(address)?.kind === 'secondary') return undefined;
-  if (!best.preferred && egressIP.prefer?.matches(from.labels) === true) return undefined;
   return { name, because: `rebalanced, ${from.name} hosts ${from.load}, ${name} hosts ${load}` };
 }
 
