@@ -71,8 +71,8 @@ export function handBackProblems(snapshot: Snapshot): readonly BuiltInProblem[] 
   if (failoverIn(snapshot) === 'sluice') return [];
   const detail = 'pools has ended without a hand-back, so its addresses do not fail over';
   const advice =
-    'return to pools, or label the nodes and restart the cluster manager ' +
-    '(docs/install/uninstall.md#handing-back-from-pools)';
+    'return to pools, or correct the selectors and restart the cluster manager ' +
+    '(docs/install/change-to-assist.md)';
   return [{ reason: 'NotHandedBack', state: 'problem', egressIPs: [], detail, advice }];
 }
 

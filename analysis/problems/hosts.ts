@@ -1,6 +1,10 @@
 /** Addresses whose status is as decided, although the cloud or the node speaks against it. */
-import { count } from '../../core/sentences.ts';
-import { ineligibleHostsOf, outsidePoolOf } from '../../services/assigner/headroom/standing.ts';
+import { EGRESS_NODE_SELECTOR } from '../../core/annotations.ts';
+import type { Reading } from '../../core/events/decision.ts';
+import type { EgressIP } from '../../core/events/fact.ts';
+import { isDefaultSelector } from '../../core/selector.ts';
+import { BUILT_IN, count } from '../../core/sentences.ts';
+import { ineligibleHostsOf, outsideSelectorOf } from '../../services/assigner/headroom/standing.ts';
 import { addressStatuses, isOnlyAgainstCloud } from '../account.ts';
 import type { Snapshot } from '../snapshot.ts';
 import type { Kind, Problem } from './problem.ts';
@@ -19,12 +23,11 @@ const INELIGIBLE: Kind = {
   headline: (number) => `${count(number, 'address', 'addresses')} on an ineligible node`,
 };
 
-/** It is no problem, because people annotate their EgressIPs before they change to pools. */
 const OUTSIDE_POOL: Kind = {
   reason: 'OutsidePool',
-  severity: 'warning',
-  topic: 'ASSIST',
-  headline: (number) => `${count(number, 'address', 'addresses')} outside the annotated pool`,
+  severity: 'problem',
+  topic: 'SELECTORS',
+  headline: (number) => `${count(number, 'address', 'addresses')} outside the selected nodes`,
 };
 
 export const cloudProblems = (snapshot: Snapshot): readonly Problem[] =>
@@ -46,15 +49,29 @@ export const cloudProblems = (snapshot: Snapshot): readonly Problem[] =>
 
 export const outsidePoolProblems = ({ assigner }: Snapshot): readonly Problem[] =>
   [...assigner.egressIPs.values()].flatMap((egressIP) =>
-    outsidePoolOf(assigner, egressIP).map(({ address, because }) => ({
+    outsideSelectorOf(assigner, egressIP).map(({ address, because }) => ({
       kind: OUTSIDE_POOL,
       object: `egressip/${egressIP.name}`,
       egressIPs: [egressIP.name],
       address,
       cause: `${address} of ${egressIP.name} is outside its pool: ${because}`,
-      remedy: 'change to pools, because assist cannot choose the node (docs/guide/pools.md)',
+      sharedCause: `outside the pool: ${because}`,
+      remedy: remedyOutside(assigner.reading, egressIP.observed),
     })),
   );
+
+function remedyOutside(reading: Reading | undefined, egressIP: EgressIP | undefined): string {
+  const { nodeSelector, selectorSource, claim } = egressIP ?? {};
+  const toPools = 'change to the way pools (docs/install/change-to-assist.md#the-way-back)';
+  if (isDefaultSelector(nodeSelector))
+    return 'label the node, or read the log of the cluster manager, which should move the address';
+  if (selectorSource === 'hidden')
+    return `restore the CRD, or set the annotation ${EGRESS_NODE_SELECTOR} and ${toPools}`;
+  if (reading !== 'obeyed') return `give up the selector, which has no effect here, or ${toPools}`;
+  if (selectorSource === 'annotation' && claim === undefined)
+    return 'move the pool into spec.egressNodeSelector (docs/install/change-to-assist.md)';
+  return `if ${BUILT_IN} was downgraded below 1.5, upgrade it again, or ${toPools}`;
+}
 
 export const ineligibleHostProblems = ({ assigner }: Snapshot): readonly Problem[] =>
   [...assigner.egressIPs.values()].flatMap((egressIP) =>

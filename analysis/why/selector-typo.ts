@@ -2,7 +2,8 @@
 import { EGRESS_ASSIGNABLE, type Labels } from '../../core/annotations.ts';
 import type { LabelSelector, Requirement } from '../../core/events/fact.ts';
 import { nearest } from '../../core/names.ts';
-import { compile } from '../../core/selector.ts';
+import { compile, isDefaultSelector } from '../../core/selector.ts';
+import type { EgressIPState } from '../../services/assigner/state/entities.ts';
 import type { State } from '../../services/assigner/state/state.ts';
 import { requirementsOf } from '../../services/watcher/selection/selectors.ts';
 
@@ -36,6 +37,24 @@ export function correctSelector(
     }
   }
   return undefined;
+}
+
+/**
+ * The selector without the CRD's default, if only that term keeps it from matching nodes. A merge
+ * leaves the term beside the labels of a file that has no `matchExpressions`.
+ */
+export function withoutDefaultTerm(
+  { nodes }: State,
+  { observed, group }: EgressIPState,
+): SelectorCorrection | undefined {
+  const selector = observed?.nodeSelector;
+  if (selector === undefined || observed?.selectorSource !== undefined) return undefined;
+  const { matchLabels, matchExpressions } = selector;
+  const isMerged = Object.keys(matchLabels).length > 0 && matchExpressions.length > 0;
+  if (!isMerged || !isDefaultSelector({ matchLabels: {}, matchExpressions })) return undefined;
+  const { text, matches } = compile({ matchLabels, matchExpressions: [] });
+  const { length } = [...nodes.values()].filter((node) => node.exists && matches(node.labels));
+  return length > 0 && group?.matching === 0 ? { text, nodes: length } : undefined;
 }
 
 /** The same with another key where no node has this one, else with other values. */

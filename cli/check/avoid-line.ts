@@ -1,4 +1,4 @@
-/** In assist beside OVN-Kubernetes 1.5: the selectors from which Sluice cannot withhold a node. */
+/** The selectors from which assist cannot withhold a node, where selectors are obeyed. */
 import { type Finding, ok, unread, warning } from '../../analysis/check.ts';
 import { egressIPOf } from '../../analysis/plan.ts';
 import { needsAvoidLine } from '../../core/avoid.ts';

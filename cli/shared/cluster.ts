@@ -7,6 +7,7 @@ import {
   kubeconfigFiles,
 } from '../../adapters/kubernetes/kubeconfig.ts';
 import { ExpiredLogin } from '../../adapters/kubernetes/options.ts';
+import type { KubeAnswer } from '../../core/ports.ts';
 import { withMissingLogin } from './anonymous.ts';
 import { exit, Failure } from './failure.ts';
 
@@ -40,4 +41,11 @@ async function configOf(options: Options): Promise<Kubeconfig> {
     const why = error instanceof Error ? error.message : String(error);
     throw new Failure(exit.usage, `${given ?? kubeconfigFiles().join(':')}: ${why}`);
   }
+}
+
+export function requireSuccess({ status, message }: KubeAnswer, what: string): void {
+  if (status >= 200 && status < 300) return;
+  // 403 is an answer about the person's rights, not about the connection.
+  const exitCode = status === 0 || status >= 500 ? exit.unavailable : exit.notFine;
+  throw new Failure(exitCode, `cannot ${what}: ${message}`);
 }

@@ -1,6 +1,7 @@
 /** Everything that `sluice status` shows: from the log, and from the components themselves. */
 import type { CopyStatus } from '../../adapters/nats/services.ts';
 import { isListed, isolationOf, unconfirmedOf } from '../../analysis/account.ts';
+import { unevenPools } from '../../analysis/balance.ts';
 import { type HeadroomReport, isAssured, outlookOf } from '../../analysis/headroom.ts';
 import { type Maintenance, maintenanceOf } from '../../analysis/nodes.ts';
 import {
@@ -75,6 +76,8 @@ export interface Report
   /** Assist: nodes whose label is removed, or should be. */
   readonly labels: readonly LabelReport[];
   readonly maintenance: readonly Maintenance[];
+  /** Half a sentence for each pool that `sluice rebalance` would change. */
+  readonly uneven: readonly string[];
   /** Undefined until the watcher has listed the whole cluster. */
   readonly headroom: HeadroomReport | undefined;
   /** Undefined where BGP routing is not used. */
@@ -91,6 +94,7 @@ export interface SummaryLine {
   readonly topic:
     | Topic
     | 'HEADROOM'
+    | 'BALANCE'
     | 'VERDICT'
     | 'WARNING'
     | 'NOTE'
@@ -190,6 +194,7 @@ export class StatusReader {
       builtInProblems: troubles,
       labels,
       maintenance,
+      uneven: isFiltered ? [] : unevenPools(this.#snapshot),
       headroom,
       bgp,
       isFiltered,

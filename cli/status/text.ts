@@ -149,6 +149,7 @@ export function recordOf(report: Report): object {
     ...(report.builtInProblems.length > 0 && { builtInProblems: report.builtInProblems }),
     ...(labels.length > 0 && { labels }),
     ...(maintenance.length > 0 && { maintenance }),
+    ...(report.uneven.length > 0 && { unevenPools: report.uneven }),
     ...(selectors.warnings.length > 0 && { selectorWarnings: selectors.warnings }),
     ...(selectors.unchecked !== '' && { selectorsUnchecked: selectors.unchecked }),
     checked: timeOf(report.checkedMs),

@@ -82,6 +82,7 @@ const work: Work & Uninstall = parseArgs({
     hooks: { type: 'boolean' },
     routers: { type: 'string' },
     way: text,
+    upgrade: { type: 'boolean' },
     namespace: text,
     publisher: text,
     release: text,

@@ -6,7 +6,7 @@ import { removeFolder, temporaryFolder } from '../../dev/controlplane/leftovers.
 import { steps } from '../hooks.ts';
 import { bundle, type Installed, openInstalled } from './installed.ts';
 import { clusterManager, createAll } from './platforms.ts';
-import { commandsWith, runJob, shell, uninstall } from './runbook.ts';
+import { commandsWith, runHook, runJob, shell, uninstall } from './runbook.ts';
 
 describe('an uninstall where Sluice assigns', function () {
   steps();
@@ -62,11 +62,23 @@ describe('an uninstall where Sluice assigns', function () {
     await system.plane.builtIn.patch(`${egressIPs}/web`, { status: { items } });
     await install({ way: 'takeover' });
     refusal = await refused();
-    assert.match(refusal, /built-in controller is absent[\s\S]*would leave worker-1/);
+    assert.match(
+      refusal,
+      /built-in controller is absent[\s\S]*would not accept the present nodes of web/,
+    );
   });
 
-  it('can be upgraded after the command that the refusal names', async () => {
+  it('refuses the change to assist for the same node', async () => {
     await run(advised('helm'));
+    const helm = system.upgrade({ 'bgp.enabled': false, way: 'assist' });
+    const { err } = await runJob(system, programs, 'hand-back-first');
+    assert.deepEqual(err.match(/(?<=\* ).*/g), [
+      'the built-in controller would not accept the present nodes of web',
+    ]);
+    assert.equal((await helm).status, 1);
+  });
+
+  it('can be upgraded after both refusals', async () => {
     await install({ way: 'pools' });
   });
 
@@ -98,7 +110,7 @@ describe('an uninstall where Sluice assigns', function () {
 
   it('leaves pools in an upgrade once the publisher is stopped', async () => {
     await run('kubectl -n sluice scale deploy/sluice-publisher --replicas=0');
-    await install({});
+    await runHook(system, programs, 'hand-back-first', system.upgrade({ 'bgp.enabled': false }));
     await run('! kubectl get mutatingadmissionpolicy sluice-keeps-status');
     await install({ way: 'pools' });
   });

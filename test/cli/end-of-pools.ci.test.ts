@@ -121,7 +121,7 @@ describe('the end of pools', () => {
 describe('an annotated pool in assist', () => {
   afterEach(() => world.end());
 
-  it('gets a warning while the address is on a node outside of it', async () => {
+  it('is a problem while the address is on a node outside of it', async () => {
     world = wayWorld(wayOf('assist'));
     world.node('a');
     world.egressIP('web', ['10.0.1.1']);
@@ -132,7 +132,7 @@ describe('an annotated pool in assist', () => {
     world.patch(`${EGRESSIPS}/web`, { metadata: { annotations } });
     await world.advance(10_000);
     const { status } = await ask('web');
-    assert.deepEqual([world.nodesOf('web'), status.code], ['a', 0]);
+    assert.deepEqual([world.nodesOf('web'), status.code], ['a', 1]);
     assert.match(status.text, /10\.0\.1\.1 of web is outside its pool: a does not match pool=dmz/);
     world.patch('/api/v1/nodes/a', { metadata: { labels: { pool: 'dmz' } } });
     await world.advance(10_000);

@@ -180,7 +180,7 @@ describe(`sluice --direct beside ${whichManager}`, function () {
     await site.untilAtRest();
     const { code, out } = await run(reader, 'why new --direct');
     if (tested.stopsAtIncompleteNode) {
-      assert.match(out, /assigns no address while node orphan has no valid/);
+      assert.match(out, /may assign no address while node orphan has no valid/);
       assert.equal(code, 1);
     } else assert.match(out, new RegExp(`of new is on ${site.placements.get('10.0.1.2')}\\.`));
   });

@@ -16,6 +16,9 @@ By then the publisher has lost its rights, so it cannot undo that (ADR 53).
 {{- include "sluice.cleanup" (dict "root" . "component" "hand-back-first" "hook" "pre-delete" "way" $way) }}
 {{- end }}
 {{- end }}
+{{- with include "sluice.handsBackFrom" . }}
+{{- include "sluice.cleanup" (dict "root" $ "component" "hand-back-first" "hook" "pre-upgrade" "way" .) }}
+{{- end }}
 {{- if $leaves }}
 {{- include "sluice.cleanup" (dict "root" . "component" "restore-labels" "hook" "post-upgrade" "labels" true) }}
 {{- end }}
