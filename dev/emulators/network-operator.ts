@@ -102,18 +102,18 @@ function deployment(release: number): ApiObject {
 export class NetworkOperator {
   readonly #api: Api;
   readonly #stop = new AbortController();
-  readonly #unchanging: readonly ApiObject[];
+  /** The release of OVN-Kubernetes whose CRD it applies. */
+  crd: ReleaseName;
   #release = 1;
   #running: Promise<void> | undefined;
 
-  /** `release` is that of OVN-Kubernetes, whose CRD it applies. */
-  constructor(api: Api, release: ReleaseName = NEWEST) {
+  constructor(api: Api, crd: ReleaseName = NEWEST) {
     this.#api = api;
-    this.#unchanging = [...identity, platformCrd(release), ...markPolicy(), config];
+    this.crd = crd;
   }
 
   get objects(): readonly ApiObject[] {
-    return [...this.#unchanging, deployment(this.#release)];
+    return [...identity, platformCrd(this.crd), ...markPolicy(), config, deployment(this.#release)];
   }
 
   /** Undoes each edit of its objects, and creates those that are missing. */

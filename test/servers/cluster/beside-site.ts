@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   EGRESS_ASSIGNABLE,
+  EGRESS_IPCONFIG,
   EGRESS_NODE_SELECTOR,
   HOST_CIDRS,
   type Labels,
@@ -26,6 +27,7 @@ import { WEBHOOK_VALUES } from '../../../dev/controlplane/pools-webhook.ts';
 import { freePort } from '../../../dev/controlplane/port.ts';
 import { kubeconfigText } from '../../../dev/controlplane/server.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
+import type { ReleaseName } from '../../../dev/emulators/built-in/releases.ts';
 import { HealthAgent } from '../../../dev/emulators/health-agent.ts';
 import { NetworkOperator } from '../../../dev/emulators/network-operator.ts';
 import { NodePort } from '../../../dev/emulators/node-port.ts';
@@ -38,11 +40,14 @@ import {
   BUILT_IN_USER,
 } from '../../../dev/emulators/built-in/requests.ts';
 import { bundle, type Installed, openInstalled } from '../../chart/installed.ts';
+import { ask, type Given, type Said } from '../../cli/direct/ask.ts';
 import { tokenOf } from '../../../dev/controlplane/rights.ts';
 
 export const PUBLISHER = 'system:serviceaccount:sluice:sluice-publisher';
 
 export const assignable: Labels = { [EGRESS_ASSIGNABLE]: '' };
+
+const CLOUD_NETWORK = { interface: 'eni', ifaddr: { ipv4: '10.0.0.0/16' }, capacity: { ipv4: 20 } };
 
 export interface SiteOptions {
   readonly way: Beside | 'never';
@@ -55,6 +60,10 @@ export interface SiteOptions {
   readonly hasWebhook?: boolean;
   /** Each component has as many processes as its Deployment has replicas; by default one. */
   readonly allReplicas?: boolean;
+  /** The platform has the CRD of this release, whatever its cluster manager is. */
+  readonly crd?: ReleaseName;
+  /** The test must start the cloud. */
+  readonly isCloud?: boolean;
 }
 
 /** One address that has changed its node in a status; '' = none. */
@@ -91,6 +100,7 @@ export class Site extends Cluster {
       crd: 'none',
       audit: [PUBLISHER, BUILT_IN_USER],
       mutatingPolicy: !options.hasWebhook,
+      cloud: options.isCloud ?? false,
     });
     const site = new Site(chart, options);
     try {
@@ -106,7 +116,7 @@ export class Site extends Cluster {
     super(chart.plane);
     this.chart = chart;
     chart.runsAllReplicas = options.allReplicas ?? false;
-    this.operator = new NetworkOperator(this.api, testedRelease());
+    this.operator = new NetworkOperator(this.api, options.crd ?? testedRelease());
     this.programs = join(this.plane.folder, 'programs');
     this.#options = options;
   }
@@ -127,7 +137,9 @@ export class Site extends Cluster {
     const path = join(folder, 'kubeconfig-built-in');
     writeFileSync(path, kubeconfigText({ server, token, ca }), { mode: 0o600 });
     const probing = this.#options.builtInProbes ? ({ mode: 'grpc', port } as const) : 'off';
-    this.manager = egressIPController(this.plane, path, { probing });
+    const { isCloud: cloud = false } = this.#options;
+    const login = cloud ? this.plane.builtInKubeconfig : path;
+    this.manager = egressIPController(this.plane, login, { probing, cloud });
     await this.manager.restart();
   }
 
@@ -137,6 +149,7 @@ export class Site extends Cluster {
     const annotations = {
       [PRIMARY_IFADDR]: JSON.stringify({ ipv4: `${host}/16` }),
       [HOST_CIDRS]: JSON.stringify([`${host}/16`, `10.0.0.${number}/16`]),
+      ...(this.#options.isCloud && { [EGRESS_IPCONFIG]: JSON.stringify([CLOUD_NETWORK]) }),
     };
     this.#ports.set(name, await NodePort.open(host, this.#probePort, this.#agent));
     const node = nodeObject(name, number, { labels, annotations });
@@ -152,6 +165,7 @@ export class Site extends Cluster {
       'config.SLUICE_PROBE_PORT': this.#probePort,
       'config.SLUICE_PROBE_HOST_PORT': this.#probePort,
       ...(!this.#options.builtInProbes && { 'config.SLUICE_BUILT_IN_PROBES': 'off' }),
+      ...(this.#options.isCloud && { 'config.SLUICE_PLATFORM_TYPE': 'AWS' }),
       'bgp.enabled': false,
       'awsSync.enabled': false,
       ...(this.#options.hasWebhook && WEBHOOK_VALUES),
@@ -166,6 +180,14 @@ export class Site extends Cluster {
     if (this.chart.servers.length === 0) await this.chart.startNats();
     await this.chart.startComponents(this.programs);
     await this.chart.ready();
+  }
+
+  /** Runs a command with the rights of an administrator, and the login of a reader of the log. */
+  async sluice(line: string, given: Given = {}): Promise<Said> {
+    const { NATS_URL = '', NATS_CA = '' } = this.chart.components.get('assigner')?.env ?? {};
+    const env = { NATS_CA, NATS_USER: 'sre', NATS_PASSWORD: await this.chart.password('sre') };
+    const words = [...line.split(' '), '--kubeconfig', this.plane.kubeconfig, '--server', NATS_URL];
+    return ask(words, { env, nowMs: Date.now, ...given });
   }
 
   async stopSluice(): Promise<void> {
