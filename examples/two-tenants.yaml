@@ -1,7 +1,7 @@
 # Two tenants, each with its own egress IPs on its own nodes.
 #
-# Needs a takeover, in which Sluice chooses the nodes that are named below. From OVN-Kubernetes 1.5 on,
-# use assist, and add one line to each selector (docs/guide/assist.md). In pools, put the selector
+# Needs a takeover, in which Sluice chooses the nodes that are named below. In assist, add one
+# line to each selector (docs/guide/assist.md). In pools, put the selector
 # into an annotation (docs/guide/pools.md).
 #
 #   kubectl label node worker-1 worker-2 egress-pool=shop
@@ -40,6 +40,7 @@ spec:
     matchLabels: { tenant: shop }
   egressNodeSelector:
     matchLabels: { egress-pool: shop }
+    matchExpressions: []
 ---
 apiVersion: k8s.ovn.org/v1
 kind: EgressIP
@@ -51,3 +52,4 @@ spec:
     matchLabels: { tenant: bank }
   egressNodeSelector:
     matchLabels: { egress-pool: bank }
+    matchExpressions: []
