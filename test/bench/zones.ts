@@ -71,7 +71,7 @@ function timeOf(loss: Loss, pools: number): number {
   const zone = range(pools)
     .flatMap((pool) => nodes[ZONES * pool] ?? [])
     .map((node): Node => (loss === 'drained' ? { ...node, drainReason: 'cordon' } : node));
-  const startMs = performance.now();
+  const before = process.threadCpuUsage();
   assigner.feed(
     60_000,
     loss === 'dead' ? zone.map(({ name }) => probe(name, false)) : zone.map(sees),
@@ -82,7 +82,8 @@ function timeOf(loss: Loss, pools: number): number {
     zone.map((node) => sees({ ...node, labels: { ...node.labels, [AVOID]: 'true' } })),
   );
   for (const index of all) if (zoneOf(index) === 0) assigner.feed(20, [observed(index, 1)]);
-  return isDecided ? performance.now() - startMs : NaN;
+  const { user, system } = process.threadCpuUsage(before);
+  return isDecided ? (user + system) / 1000 : NaN;
 }
 
 export async function benchZones(): Promise<readonly Row[]> {
