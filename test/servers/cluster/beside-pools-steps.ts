@@ -20,7 +20,7 @@ export async function editAll(site: Site, edited: string): Promise<void> {
     await site.api.patch(`${egressIPs}/${name}`, { metadata: { labels: { edited } } });
 }
 
-/** Follows docs/install/uninstall.md, on a platform without selectors. */
+/** Follows docs/install/change-to-assist.md, on a platform without selectors. */
 export async function assertHandsBack(site: Site): Promise<void> {
   await site.operator.stop();
   await assertCalmStart(site, async () => {
