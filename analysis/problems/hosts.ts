@@ -2,7 +2,6 @@
 import { EGRESS_NODE_SELECTOR } from '../../core/annotations.ts';
 import type { Reading } from '../../core/events/decision.ts';
 import type { EgressIP } from '../../core/events/fact.ts';
-import { isDefaultSelector } from '../../core/selector.ts';
 import { BUILT_IN, count } from '../../core/sentences.ts';
 import { ineligibleHostsOf, outsideSelectorOf } from '../../services/assigner/headroom/standing.ts';
 import { addressStatuses, isOnlyAgainstCloud } from '../account.ts';
@@ -61,10 +60,8 @@ export const outsidePoolProblems = ({ assigner }: Snapshot): readonly Problem[] 
   );
 
 function remedyOutside(reading: Reading | undefined, egressIP: EgressIP | undefined): string {
-  const { nodeSelector, selectorSource, claim } = egressIP ?? {};
+  const { selectorSource, claim } = egressIP ?? {};
   const toPools = 'change to the way pools (docs/install/change-to-assist.md#the-way-back)';
-  if (isDefaultSelector(nodeSelector))
-    return 'label the node, or read the log of the cluster manager, which should move the address';
   if (selectorSource === 'hidden')
     return `restore the CRD, or set the annotation ${EGRESS_NODE_SELECTOR} and ${toPools}`;
   if (reading !== 'obeyed') return `give up the selector, which has no effect here, or ${toPools}`;

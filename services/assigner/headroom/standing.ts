@@ -1,6 +1,6 @@
 /** The one definition of an address that is fine, for the assigner and for commands (ADR 55). */
 import type { CloudPrivateIPConfig } from '../../../core/events/fact.ts';
-import { compile } from '../../../core/selector.ts';
+import { compile, isDefaultSelector } from '../../../core/selector.ts';
 import { AWAITS_CONTROL_PLANE } from '../placement/node-condition.ts';
 import { whyNotKept } from '../placement/release.ts';
 import type { EgressIPState } from '../state/entities.ts';
@@ -73,6 +73,8 @@ export function outsideSelectorOf(
   { observed, assignments, group }: EgressIPState,
 ): readonly IneligibleHost[] {
   if (!state.follows || observed === undefined || observed.selectorSource === 'unknown') return [];
+  // Each release obeys the egress label, so such an address is about to move.
+  if (isDefaultSelector(observed.nodeSelector)) return [];
   const isObeyed = state.reading === 'obeyed' && observed.selectorSource === undefined;
   const selector = isObeyed && group ? group.selector : compile(observed.nodeSelector);
   if (selector.problem !== undefined) return [];
