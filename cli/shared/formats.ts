@@ -18,9 +18,11 @@ export async function writerOf(format: string): Promise<Terminal['write']> {
     return found.map((one) => (typeof one === 'string' ? one : JSON.stringify(one))).join(' ');
   };
   return (value) => {
+    // A path must see what JSON has: an `Instruction` is a text there.
+    const json = JSON.parse(JSON.stringify(value)) as object;
     const text = template.replace(/\{([^{}]*)\}/g, (_, part: string) => {
       try {
-        return valueOf(part.trim(), value);
+        return valueOf(part.trim(), json);
       } catch {
         throw new Failure(exit.usage, `invalid jsonpath {${part}}. Use a form like {.a.b[*].c}`);
       }

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { main } from '../../cli/main.ts';
 import { writerOf } from '../../cli/shared/formats.ts';
 import { parseSince } from '../../cli/shared/time.ts';
+import { see } from '../../core/shell.ts';
 import { screenAt } from './stage.ts';
 
 describe('the output of a command with -o json', () => {
@@ -41,6 +42,12 @@ describe('the output of a command with -o json', () => {
     ] as const)
       assert.equal(await written(`jsonpath=${template}`), text);
     await assert.rejects(written('jsonpath={.items[?(@.x=}'), { exitCode: 64 });
+  });
+
+  it('has a remedy with a command as a plain text in JSONPath', async () => {
+    const problems = [{ remedy: see('sluice check') }, { remedy: 'wait' }];
+    const write = await writerOf('jsonpath={.problems[?(@.remedy=="see sluice check")].remedy}');
+    assert.equal(write?.({ problems }, false), 'see sluice check\n');
   });
 });
 
