@@ -10,8 +10,8 @@ const [CUDN, PROD] = ['ClusterUserDefinedNetwork', 'cluster-udn-prod'] as const;
 const CURE = /run a DaemonSet of the network on the routers/;
 
 /** The stand-in has no pods, so it is stopped, and the copies of these routers go by hand. */
-async function withoutPodsOn(routers: readonly string[], isDynamic: boolean = true) {
-  const cluster = await routed('ab');
+async function withoutPodsOn(routers: readonly string[], isDynamic = true, given?: BgpBench) {
+  const cluster = given ?? (await routed('ab'));
   cluster.ovnStopped = true;
   const { conditions } = cluster.object(CUDN, PROD) ?? assert.fail();
   const selected = { ...(conditions[0] ?? assert.fail()), type: 'NodesSelected' };
@@ -44,6 +44,16 @@ describe('a router without a pod of a network that is allocated dynamically', ()
     assert.match(failure, /worker-a keeps its BGP routes.* has no pod on worker-b/);
     assert.match(failure, CURE);
     assert.doesNotMatch(failure, /does-not-come-back/);
+  });
+
+  it('is not blamed by a drain that waits for another router', async () => {
+    const cluster = await routed('abc');
+    await cluster.addNode('worker-a2', 'a').rest();
+    await cluster.pass(5 * MINUTE);
+    await withoutPodsOn(['worker-c'], true, cluster);
+    await cluster.pod('worker-a2', false).rest();
+    const { failure } = await drained(cluster, ['worker-a']);
+    assert.match(failure, /has them from worker-a2 \(docs.*does-not-come-back\)/);
   });
 
   it('is named for an address that has no route', async () => {

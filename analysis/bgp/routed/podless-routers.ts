@@ -14,6 +14,7 @@ export const POD_REMEDY: string =
 
 export interface PodlessRouters {
   readonly network: string;
+  readonly subnets: readonly string[];
   readonly nodes: readonly string[];
   readonly cause: string;
 }
@@ -39,7 +40,7 @@ export function podlessRouters(state: State): readonly PodlessRouters[] {
     const { name: network } = object;
     const names = list(nodes, MAX_NAMED);
     const cause = `network ${network} has no pod on ${names}, and so no route from there`;
-    return { network, nodes, cause };
+    return { network, subnets: cidrs.map((one) => one.network), nodes, cause };
   });
 }
 
