@@ -1,4 +1,5 @@
 /** Which certificates Sluice accepts. Each client of TLS takes its options from here. */
+import { X509Certificate } from 'node:crypto';
 import type { SecureContextOptions } from 'node:tls';
 
 type Authorities = NonNullable<SecureContextOptions['ca']>;
@@ -21,13 +22,17 @@ export const trusting = <Given extends Authorities>(ca: Given | undefined): Trus
 const TRUST_FOR_CLIENTS: Buffer = Buffer.from('300c300a06082b06010505070302', 'hex');
 
 /**
- * The same for a server, from PEM. A server of Node ignores `allowPartialTrustChain`, so each
- * certificate itself says that it is trusted.
+ * The same for a server, from PEM. A server of Node ignores `allowPartialTrustChain`, so a
+ * certificate whose issuer is missing says itself that it is trusted. The others stay as they are,
+ * because that mark ends a chain, and overrides the usages of its authority.
  */
 export function trustingClients(pem: string): Trust {
   const blocks = pem.matchAll(/-----BEGIN CERTIFICATE-----([^-]*)/g);
-  const ca = [...blocks].map(([, base64 = '']) => {
-    const trusted = Buffer.concat([Buffer.from(base64, 'base64'), TRUST_FOR_CLIENTS]);
+  const all = [...blocks].map(([, text = '']) => new X509Certificate(Buffer.from(text, 'base64')));
+  const bySubject = Map.groupBy(all, ({ subject }) => subject);
+  const ca = all.map((one) => {
+    if (bySubject.get(one.issuer)?.some((issuer) => one.checkIssued(issuer))) return one.toString();
+    const trusted = Buffer.concat([one.raw, TRUST_FOR_CLIENTS]);
     const lines = trusted.toString('base64').replaceAll(/.{1,64}/g, '$&\n');
     return `-----BEGIN TRUSTED CERTIFICATE-----\n${lines}-----END TRUSTED CERTIFICATE-----\n`;
   });

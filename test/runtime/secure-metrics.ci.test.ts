@@ -26,11 +26,15 @@ describe('metrics over TLS, with an intermediate authority', () => {
     root = new Authority(folder, 'company');
     monitoring = new Authority(folder, 'monitoring', 365, root);
     own = monitoring.issue([`DNS:${NAME}`, 'IP:127.0.0.1']);
-    for (const [name, content] of Object.entries(own)) writeFileSync(join(folder, name), content);
+    await serve(own);
+  });
+
+  async function serve(files: Issued): Promise<void> {
+    for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content);
     const options = { folder, host: '127.0.0.1', port: 0, checks: () => [] };
     const logger = { info: () => undefined, warn: assert.fail };
     server = await openSecureMetrics({ ...options, minVersion: 'TLSv1.2' }, logger);
-  });
+  }
 
   after(async () => {
     await server?.close();
@@ -61,5 +65,17 @@ describe('metrics over TLS, with an intermediate authority', () => {
     const siblings = ['shop', 'monitoring'].map((name) => new Authority(folder, name, 365, root));
     for (const other of [root, ...siblings])
       assert.deepEqual(await answersTo(other), [false, false, false, false]);
+  });
+
+  it('send the whole chain of ca.crt to a client that knows only the root', async () => {
+    const issued = new Authority(folder, 'issuing', 365, monitoring).issue(['IP:127.0.0.1']);
+    const client = root.issue(['DNS:prometheus']);
+    const files = { ...issued, 'ca.crt': issued['ca.crt'] + own['ca.crt'] + client['ca.crt'] };
+    await server?.close();
+    await serve(files);
+    const login = { cert: client['tls.crt'], key: client['tls.key'], ca: client['ca.crt'] };
+    const target = { host: '127.0.0.1', port: server?.port, path: '/healthz', agent: false };
+    const [response] = await once(get({ ...target, ...login }), 'response');
+    assert.equal(response.resume().statusCode, 200);
   });
 });
