@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import { MAX_EVENTS_PER_SUBJECT } from '../../adapters/nats/stream-limits.ts';
 import { incidentHistory } from '../../cli/history/incidents.ts';
 import type { IncidentRecord } from '../../cli/shared/incidents/text.ts';
+import { firstOfFull } from '../../cli/shared/past-events.ts';
 import { DRAIN } from '../../core/annotations.ts';
 import { topicOf } from '../../core/events/subject.ts';
 import { MAX_POLL_MS } from '../../core/rollout.ts';
+import { isAnswer } from '../../core/routing/inquiries.ts';
 import { logOf, screenAt } from '../cli/stage.ts';
 import { FIRST, type Racks, routedRacks } from './rollouts/racks.ts';
 
@@ -135,5 +137,16 @@ describe('an incident of BGP sessions', () => {
     await racks.pass(15);
     racks.assertFinished();
     assert.equal(await summariesIn(racks), '');
+  });
+});
+
+describe('the answers of a long drain', () => {
+  it('are no lost history, although their subjects keep only the last ones', async () => {
+    const racks = await routedRacks(['n1', 'n4']);
+    racks.fleet.patch('n1', { spec: { unschedulable: true } });
+    await racks.pass(7);
+    const events = racks.state.log.history.filter(({ stream }) => stream === 'watcher');
+    assert.ok(events.filter(({ event }) => isAnswer(event)).length > 2 * MAX_EVENTS_PER_SUBJECT);
+    assert.deepEqual(firstOfFull(events), []);
   });
 });

@@ -6,6 +6,7 @@ import type { Snapshot } from '../../../analysis/snapshot.ts';
 import type { ServiceName, StoredEvent } from '../../../core/events/event.ts';
 import { token, topicOf } from '../../../core/events/subject.ts';
 import type { TopicKind } from '../../../core/kinds.ts';
+import { isAnswer } from '../../../core/routing/inquiries.ts';
 import { MAX_KEPT_EVENTS } from '../log-copy.ts';
 import { eventsOf, firstOfFull } from '../past-events.ts';
 import { type Readable, readToEnd } from '../read.ts';
@@ -65,6 +66,9 @@ export class PeriodReader {
   #filtersFor(kind: TopicKind, latest: Events, names?: ReadonlySet<string>): readonly string[] {
     const { snapshot, fromMs } = this.source;
     const recent = latest.filter(({ atMs }) => atMs >= fromMs);
+    // The answers of many routers would fill the limit of a read.
+    const changed = recent.filter(({ event }) => !isAnswer(event));
+    if (changed.length < recent.length && changed.length <= MAX_SUBJECTS) return filtersOf(changed);
     // The snapshot may lack the EgressIPs that are fine (ADR 73).
     const lacksSome = kind === 'egressip' && snapshot.unread && latest.length !== names?.size;
     return lacksSome || (!names && recent.length > 0) ? [`${kind}.*`] : filtersOf(recent);
