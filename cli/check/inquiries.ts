@@ -66,7 +66,7 @@ export async function inquiryFindings(
   const effect =
     silent.length < nodes.length ? 'so no drain or edit counts on it' : WITHOUT_ANSWERS;
   const detail = `frr-k8s does not answer on ${list(silent)}, ${effect}`;
-  return [warning(CHECK, detail, 'check bgpd and the container frr-status in its pod there')];
+  return [warning(CHECK, detail, 'if the node is up, check bgpd and frr-status in its pod')];
 }
 
 /** Waits until frr-k8s has deleted the inquiries, and deletes those that are left. */

@@ -226,6 +226,28 @@ describe('a router that does not answer', () => {
   });
 });
 
+describe('a peer group with more routers than are asked at a time', () => {
+  itTakesAtMost(30, 'loses a neighbor', async () => {
+    const routers = Array.from({ length: 9 }, (_, index) => `n${1 + 3 * index}`);
+    const racks = await routedRacks(routers);
+    racks.edit({ zones: racks.zones.map((zone) => ({ ...zone, neighbors: [FIRST] })) });
+    return secondsUntil(racks, () => racks.hops(SECOND) === '', 60);
+  });
+});
+
+describe('a drained router', () => {
+  it('gets no route back if its partner answers late after a pause of the publisher', async () => {
+    const racks = await pair();
+    await secondsToDrain(racks);
+    racks.state.processes.pause('publisher', 20_000);
+    racks.external.frr.silent.add('n4');
+    const isBack = () => racks.hops(FIRST).includes('n1');
+    assert.equal(await secondsUntil(racks, isBack, 23), Infinity);
+    repairBgpd(racks, 'n4');
+    assert.equal(await secondsUntil(racks, isBack, 30), Infinity);
+  });
+});
+
 describe('inquiries that frr-k8s begins to ignore', () => {
   it('delay an edit that is under way, but do not stop it', async () => {
     const racks = await pair();

@@ -129,6 +129,23 @@ describe('a correct edit ends without a consent', () => {
     assert.ok((await secondsToFinish(racks)) <= 180);
   });
 
+  it('beside a neighbor that fails in the first turn', async () => {
+    const racks = await pair();
+    racks.edit({ holdSeconds: 30 });
+    await racks.state.run(10_000);
+    racks.external.silentPeers.add(SECOND);
+    racks.external.stir();
+    assert.ok((await secondsToFinish(racks)) <= 180);
+  });
+
+  it('beside a rack that is switched off', async () => {
+    const racks = await routedRacks([...PAIR, 'n2', 'n5']);
+    for (const node of ['n2', 'n5']) racks.fleet.powerOff(node);
+    await racks.pass(5);
+    racks.edit({ holdSeconds: 30 });
+    assert.ok((await secondsToFinish(racks)) < Infinity);
+  });
+
   it('after a wrong selector that is corrected within 35 s', async () => {
     const racks = await routedRacks(['n1', 'n2']);
     racks.edit({ bfd: true, pool: 'firewalled' });
