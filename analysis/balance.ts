@@ -5,7 +5,7 @@ import { improvementsIn } from '../services/assigner/assist/balance.ts';
 import { failoverIn } from './built-in/built-in.ts';
 import type { Snapshot } from './snapshot.ts';
 
-export { ROUND_MS } from '../services/assigner/assist/labels.ts';
+export { ROUND_MS } from '../services/assigner/assist/label-state.ts';
 
 /** What to do instead of the command, or ''. */
 export function insteadOfRebalance(snapshot: Snapshot): string {

@@ -10,7 +10,7 @@ import { conditionTexts } from '../placement/node-condition.ts';
 import type { NodeState } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
 import { Arrivals, failedDrain } from './arrivals.ts';
-import { Deadlines } from './deadlines.ts';
+import type { Deadlines } from './deadlines.ts';
 import { isOffered, isWithheld, removal, restoration } from './label-state.ts';
 import { type AssistState, assistStateOf, decidedOn, isHeld } from './node-states.ts';
 import { OtherNodes } from './other-nodes.ts';
@@ -32,9 +32,8 @@ export interface Pass {
   readonly stranded: Stranded;
 }
 
-export function beginPass(state: State): Pass {
+export function beginPass(state: State, deadlines: Deadlines): Pass {
   const others = new OtherNodes(state);
-  const deadlines = new Deadlines(state.nowMs);
   const arrivals = new Arrivals(state, others, deadlines);
   return { state, others, deadlines, arrivals, stranded: new Stranded(state, others, deadlines) };
 }
