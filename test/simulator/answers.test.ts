@@ -233,6 +233,13 @@ describe('a peer group with more routers than are asked at a time', () => {
     racks.edit({ zones: racks.zones.map((zone) => ({ ...zone, neighbors: [FIRST] })) });
     return secondsUntil(racks, () => racks.hops(SECOND) === '', 60);
   });
+
+  itTakesAtMost(20, 'drains 18 of them at once', async () => {
+    const routers = Array.from({ length: 20 }, (_, index) => `n${1 + 3 * index}`);
+    const racks = await routedRacks(routers);
+    for (const node of routers.slice(2)) cordon(racks, node);
+    return secondsUntil(racks, () => racks.hops(FIRST) === 'n1,n4', 30);
+  });
 });
 
 describe('a drained router', () => {
