@@ -93,6 +93,19 @@ describe('the time that a typo costs', () => {
     return early + (await racks.outageSeconds(14));
   });
 
+  itTakesAtMost(0, 'a neighbor that accepts the rebooted second router late', async () => {
+    const racks = await pair();
+    racks.edit({ zones: racks.zones.map((zone) => ({ ...zone, secondASN: 64_521 })) });
+    await racks.state.run(30_000);
+    racks.fleet.reboot('n4', 60_000);
+    cutLinks(racks, `n4 ${SECOND}`);
+    await racks.state.run(150_000);
+    racks.external.cutLinks.clear();
+    racks.external.stir();
+    await racks.state.run(10_000);
+    return racks.outageSeconds(4, [SECOND]);
+  });
+
   itTakesAtMost(8, 'the neighbors after they all were down during the edit', async () => {
     const racks = await pair();
     setNeighbors(racks, true);
