@@ -1,9 +1,10 @@
 /** Assist: the addresses that `sluice rebalance` could move to an emptier node. */
 import { byName } from '../../../core/names.ts';
+import type { Selector } from '../../../core/selector.ts';
 import { type Candidate, candidatesFor } from '../placement/candidates.ts';
 import { blockerOf } from '../placement/ownership.ts';
-import { isBetter } from '../placement/rebalance.ts';
-import type { EgressIPState, NodeState } from '../state/entities.ts';
+import { isBetter, MIN_LOAD_GAP } from '../placement/rebalance.ts';
+import type { EgressIPState, NodeState, SelectorGroup } from '../state/entities.ts';
 import type { State } from '../state/state.ts';
 import { type Displaced, displaced } from './room.ts';
 
@@ -41,11 +42,36 @@ function isSettled(state: State, egressIP: EgressIPState): boolean {
 /** One for each uneven pool: that of its first EgressIP, which is the same in a short reading. */
 export function improvementsIn(state: State): readonly Improvement[] {
   if (!state.follows || state.reading !== 'obeyed') return [];
-  return [...state.groups].flatMap(({ egressIPs }) => {
-    const all = [...egressIPs].sort(byName).values();
+  return [...state.groups].flatMap((group) => {
+    const mayImprove = screenFor(state, group);
+    const all = [...group.egressIPs].sort(byName).values().filter(mayImprove);
     const addresses = all.flatMap((one) =>
       one.requested.keys().flatMap((text) => displaced(one, text)),
     );
     return addresses.map((one) => improvementOf(state, one)).find(Boolean) ?? [];
   });
+}
+
+/**
+ * With `sluice.dev/prefer`, the search for a better node walks the whole pool. It is not needed
+ * for an address whose node is about as empty as the emptiest that is no less preferred.
+ */
+function screenFor(state: State, group: SelectorGroup): (egressIP: EgressIPState) => boolean {
+  const leastLoads = new Map<string, number>();
+  const leastLoadOf = (among: Selector): number =>
+    leastLoads.getOrInsertComputed(among.description, () =>
+      state.nodes
+        .values()
+        .filter(({ usable, draining, cordoned }) => usable && !draining && !cordoned)
+        .filter(({ labels }) => group.selector.matches(labels) && among.matches(labels))
+        .reduce((least, { load }) => Math.min(least, load), Infinity),
+    );
+  return ({ prefer, assignments }) =>
+    prefer === undefined ||
+    assignments.values().some(({ node }) => {
+      const host = state.nodes.get(node);
+      if (host === undefined) return false;
+      const among = prefer.matches(host.labels) ? prefer : group.selector;
+      return leastLoadOf(among) + MIN_LOAD_GAP <= host.load;
+    });
 }

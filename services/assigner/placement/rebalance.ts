@@ -5,6 +5,7 @@ import type { State } from '../state/state.ts';
 import { type Candidate, candidatesFor } from './candidates.ts';
 
 const MINUTE_MS = 60_000;
+export const MIN_LOAD_GAP: number = 2;
 
 /** Moves as many addresses as `sluice.dev/rebalance` allows in a minute; the others wait. */
 export function rebalance(state: State, egressIP: EgressIPState): void {
@@ -31,7 +32,7 @@ export function isBetter(
   from: NodeState,
   { node, network, preferred }: Candidate,
 ): boolean {
-  if (node.draining || node.cordoned || node.load + 2 > from.load) return false;
+  if (node.draining || node.cordoned || node.load + MIN_LOAD_GAP > from.load) return false;
   if (network === 'ovn' && from.networkOf(address)?.kind === 'secondary') return false;
   return preferred || prefer?.matches(from.labels) !== true;
 }
