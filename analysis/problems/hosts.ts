@@ -3,6 +3,7 @@ import { EGRESS_NODE_SELECTOR } from '../../core/annotations.ts';
 import type { Reading } from '../../core/events/decision.ts';
 import type { EgressIP } from '../../core/events/fact.ts';
 import { BUILT_IN, count } from '../../core/sentences.ts';
+import { MOVE_MS } from '../../services/assigner/assist/arrivals.ts';
 import { ineligibleHostsOf, outsideSelectorOf } from '../../services/assigner/headroom/standing.ts';
 import { addressStatuses, isOnlyAgainstCloud } from '../account.ts';
 import type { Snapshot } from '../snapshot.ts';
@@ -46,9 +47,14 @@ export const cloudProblems = (snapshot: Snapshot): readonly Problem[] =>
       })),
   );
 
-export const outsidePoolProblems = ({ assigner }: Snapshot): readonly Problem[] =>
-  [...assigner.egressIPs.values()].flatMap((egressIP) =>
-    outsideSelectorOf(assigner, egressIP).map(({ address, because }) => ({
+/** After a change of the EgressIP or of its node's labels, an address has time to leave. */
+export const outsidePoolProblems = ({ assigner }: Snapshot, nowMs: number): readonly Problem[] =>
+  [...assigner.egressIPs.values()].flatMap((egressIP) => {
+    const staying = outsideSelectorOf(assigner, egressIP).filter(({ node }) => {
+      const labelledMs = assigner.nodes.get(node)?.label.changedMs ?? 0;
+      return Math.max(labelledMs, egressIP.observedMs) + MOVE_MS <= nowMs;
+    });
+    return staying.map(({ address, because }) => ({
       kind: OUTSIDE_POOL,
       object: `egressip/${egressIP.name}`,
       egressIPs: [egressIP.name],
@@ -56,8 +62,8 @@ export const outsidePoolProblems = ({ assigner }: Snapshot): readonly Problem[] 
       cause: `${address} of ${egressIP.name} is outside its pool: ${because}`,
       sharedCause: `outside the pool: ${because}`,
       remedy: remedyOutside(assigner.reading, egressIP.observed),
-    })),
-  );
+    }));
+  });
 
 function remedyOutside(reading: Reading | undefined, egressIP: EgressIP | undefined): string {
   const { selectorSource, claim } = egressIP ?? {};

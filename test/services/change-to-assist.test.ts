@@ -119,6 +119,16 @@ describe('an address in assist', () => {
     }
   });
 
+  it('is no problem during the first seconds in which it is to leave its node', async () => {
+    await world.advance(10_000);
+    await world.builtIn.stop();
+    world.patch(`${NODES}/a`, { metadata: { labels: { pool: 'other' } } });
+    await world.advance(1_500);
+    assert.doesNotMatch((await run('status')).text, /outside its pool/);
+    await world.advance(10_000);
+    assert.match((await run('status')).text, /outside its pool/);
+  });
+
   it('gets the default term named that a merge has left in its selector', async () => {
     select(world, 'web', 'dmz', true);
     await world.advance(10_000);
