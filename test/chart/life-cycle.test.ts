@@ -9,11 +9,12 @@ import { chartCrds } from '../../dev/controlplane/crd.ts';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { chart, type Helm, helms, type Ran, run } from '../../dev/controlplane/helm.ts';
 import { eventually } from '../../dev/controlplane/wait.ts';
+import { documented } from '../e2e/documented.ts';
 import { fixture } from '../fixture.ts';
 import { lacks } from '../lacks.ts';
 import { combinations } from '../seeds.ts';
 import { bundle, type Installed, namespace, openInstalled } from './installed.ts';
-import { runHook } from './runbook.ts';
+import { runHook, shell } from './runbook.ts';
 import { reportWorkloads } from './workloads.ts';
 
 const RELEASED = '291cde7';
@@ -154,6 +155,15 @@ describe('the life of the chart', function () {
         await upgradeAndRollBack();
         await uninstall();
         assert.deepEqual(await readForeignCrds(), before);
+      });
+
+      it('starts the publisher again that the change to assist has stopped', async () => {
+        const page = 'docs/install/change-to-assist.md';
+        await succeed(...install());
+        assert.equal((await shell(system, documented(page, '--replicas=0'))).status, 0);
+        await succeed(...upgrade);
+        const path = `/apis/apps/v1/namespaces/${namespace}/deployments/sluice-publisher`;
+        assert.equal((await system.plane.api.get(path)).spec.replicas, 2);
       });
 
       it('upgrades the small size of a release that Helm 3 has installed', async function () {
