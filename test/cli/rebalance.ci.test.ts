@@ -126,6 +126,19 @@ describe('sluice rebalance', () => {
     assert.equal(loads('abc'), '2,2,0');
   });
 
+  it('is advised also where two long preferences differ only at their ends', async () => {
+    await begin([2, 0]);
+    const others = Array.from({ length: 9 }, (_, at) => `ip-10-0-1-${at}.eu-west-1.internal`);
+    for (const [name, last] of Object.entries({ e1: 'z', e2: 'b' })) {
+      const annotations = { [PREFER]: `${HOSTNAME} in (${others.join()},a,${last})` };
+      world.patch(`${EGRESSIPS}/${name}`, { metadata: { annotations } });
+    }
+    await world.advance(1_000);
+    assert.match((await run('status')).text, /BALANCE 1 pool is uneven/);
+    await run('rebalance');
+    assert.deepEqual(hosts(), ['a', 'b']);
+  });
+
   it('keeps to the nodes that it is given', async () => {
     await begin([4, 0, 0], { a: { rack: '1' }, c: { rack: '1' } });
     assert.deepEqual([(await run('rebalance -l rack=1')).code, loads('abc')], [0, '2,0,2']);

@@ -59,7 +59,7 @@ export function improvementsIn(state: State): readonly Improvement[] {
 function screenFor(state: State, group: SelectorGroup): (egressIP: EgressIPState) => boolean {
   const leastLoads = new Map<string, number>();
   const leastLoadOf = (among: Selector): number =>
-    leastLoads.getOrInsertComputed(among.description, () =>
+    leastLoads.getOrInsertComputed(among.text, () =>
       state.nodes
         .values()
         .filter(({ usable, draining, cordoned }) => usable && !draining && !cordoned)
