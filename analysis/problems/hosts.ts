@@ -50,7 +50,11 @@ export const cloudProblems = (snapshot: Snapshot): readonly Problem[] =>
 /** After a change of the EgressIP or of its node's labels, an address has time to leave. */
 export const outsidePoolProblems = ({ assigner }: Snapshot, nowMs: number): readonly Problem[] =>
   [...assigner.egressIPs.values()].flatMap((egressIP) => {
+    const isIgnored =
+      assigner.reading === 'ignored' || egressIP.observed?.selectorSource !== undefined;
     const staying = outsideSelectorOf(assigner, egressIP).filter(({ node }) => {
+      // No move is to be awaited for a selector that the built-in controller does not read.
+      if (isIgnored) return true;
       const labelledMs = assigner.nodes.get(node)?.label.changedMs ?? 0;
       return Math.max(labelledMs, egressIP.observedMs) + MOVE_MS <= nowMs;
     });

@@ -134,6 +134,9 @@ describe('an annotated pool in assist', () => {
     const { status } = await ask('web');
     assert.deepEqual([world.nodesOf('web'), status.code], ['a', 1]);
     assert.match(status.text, /10\.0\.1\.1 of web is outside its pool: a does not match pool=dmz/);
+    world.patch('/api/v1/nodes/a', { spec: { unschedulable: true } });
+    await world.advance(1_500);
+    assert.match((await ask('web')).status.text, /outside its pool/);
     world.patch('/api/v1/nodes/a', { metadata: { labels: { pool: 'dmz' } } });
     await world.advance(10_000);
     assert.doesNotMatch((await ask('web')).status.text, /outside/);
