@@ -261,6 +261,7 @@ describe('a search for lost routes', () => {
     'the last of two drained routers drops out': 5_023_591,
     'a router reboots while the only other one is hidden': 5_244_636,
     "a drained router's session has come up since its last answer": 5_731_066,
+    'a watch repeats the answer to an inquiry': 2_830_086,
     'a frozen FRR gets its old sessions back after it was given a typo': 5_863_532,
   };
   for (const [story, seed] of Object.entries(mended))
