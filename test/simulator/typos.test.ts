@@ -40,6 +40,18 @@ describe('the time that a typo costs', () => {
     return racks.outageSeconds(7, [FIRST, ...neighborsOf('b')]);
   });
 
+  for (const [when, minutes] of [
+    ['just before the edit', 0.1],
+    ['a minute before the edit', 1],
+  ] as const)
+    itTakesAtMost(0, `such racks, if one of the two begins a reboot ${when}`, async () => {
+      const racks = await routedRacks(['n1', 'n2', 'n5']);
+      racks.fleet.reboot('n5', 180_000);
+      await racks.pass(minutes);
+      racks.edit(TYPO);
+      return racks.outageSeconds(16, [FIRST, ...neighborsOf('b')]);
+    });
+
   itTakesAtMost(0, 'such racks beside a router without sessions', async () => {
     const racks = await routedRacks(['n1', 'n2', 'n3', 'n6']);
     for (const neighbor of neighborsOf('b')) cutLinks(racks, `n2 ${neighbor}`);
@@ -191,6 +203,24 @@ describe('a correct edit ends without a consent', () => {
     } finally {
       passwords.delete('late');
     }
+  });
+
+  it('in a rack with one router, beside a dead router in another rack', async () => {
+    const racks = await routedRacks([...PAIR, 'n2']);
+    racks.fleet.powerOff('n4');
+    await racks.pass(2);
+    racks.edit({ holdSeconds: 30 });
+    assert.ok((await secondsUntil(racks, () => isCurrent(racks.state, 'n2'), 900)) <= 660);
+  });
+
+  it('at once in such a rack, if its neighbors already refuse the old settings', async () => {
+    const racks = await routedRacks([...PAIR, 'n2']);
+    racks.fleet.powerOff('n4');
+    await racks.pass(2);
+    racks.edit({ holdSeconds: 30 });
+    await racks.pass(1);
+    for (const neighbor of neighborsOf('b')) cutLinks(racks, `n2 ${neighbor}`);
+    assert.ok((await secondsUntil(racks, () => isCurrent(racks.state, 'n2'))) <= 45);
   });
 
   it('in the other racks beside a dead router, and in its own when that returns', async () => {

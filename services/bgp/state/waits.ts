@@ -13,7 +13,7 @@ type OfRouter =
 type OfObject = 'zone' | 'excused' | 'arriving' | 'routers' | 'restoring' | 'altered' | 'move';
 
 type OfConfig =
-  | ('Ready' | 'partner' | 'alone' | 'denied' | 'had-timers' | 'routes')
+  | ('Ready' | 'partner' | 'alone' | 'yielding' | 'denied' | 'had-timers' | 'routes')
   | ('inquiring' | 'answers' | 'ceased' | 'unanswered');
 
 type OfRouting =
