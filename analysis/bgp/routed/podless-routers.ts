@@ -1,4 +1,5 @@
 /** With dynamic allocation, a router advertises a network only while it has a pod of it. */
+import type { ManagedObject } from '../../../core/events/bgp.ts';
 import { isAccepted, selectedNetworks, shapeOf } from '../../../core/routing/networks.ts';
 import { isOurs } from '../../../core/routing/ownership.ts';
 import { leadsTo, type Path, pathsOf, stayingPaths } from '../../../core/routing/paths.ts';
@@ -20,8 +21,11 @@ export interface PodlessRouters {
 }
 
 /** For each Layer2 network of Sluice, the routers that have a session for it, but not its route. */
-export function podlessRouters(state: State): readonly PodlessRouters[] {
-  const dynamic = state.objectsOf('ClusterUserDefinedNetwork').filter(showsDynamic);
+export function podlessRouters(
+  state: State,
+  networks: readonly ManagedObject[] = state.objectsOf('ClusterUserDefinedNetwork'),
+): readonly PodlessRouters[] {
+  const dynamic = networks.filter(showsDynamic);
   if (dynamic.length === 0) return [];
   const own = state
     .objectsOf('RouteAdvertisements')
