@@ -19,4 +19,9 @@ describe('restores of etcd, in simulations', () => {
     const { failure } = await simulate(planOf(3_742_812, new Set([1, 11])));
     assert.equal(failure, undefined);
   });
+
+  it('come to rest if they remove a config that has peers in a cloud', async () => {
+    const { failure } = await simulate(planOf(3_943_327));
+    assert.equal(failure, undefined);
+  });
 });

@@ -83,6 +83,23 @@ describe('aws-sync, for a CUDNBgpConfig without its finalizer', () => {
   });
 });
 
+describe('aws-sync, for a CUDNBgpConfig that a restore of etcd removes', () => {
+  it('keeps its peers for the next config, and deletes them with that one', async () => {
+    const s = scene();
+    await s.bench.run(5 * MINUTE);
+    const peers = living(s);
+    s.bench.observe({ kind: 'BgpConfigDeleted', name: 'cluster', uid: 'uid-config' });
+    await s.bench.run(30 * MINUTE);
+    const next = { ...s.config, uid: 'uid-next' };
+    s.bench.observe(seen(next));
+    await s.bench.run(5 * MINUTE);
+    assert.deepEqual([living(s), calls(s, 'CreateRouteServerPeer')], [peers, 6]);
+    s.bench.observe(seen({ ...next, deleting: true }));
+    await s.bench.run(5 * MINUTE);
+    assert.deepEqual(living(s), []);
+  });
+});
+
 describe('aws-sync, for a deleted CUDNBgpConfig', () => {
   it('deletes its peers after routings and FRRConfigurations, then is released', async () => {
     const s = scene();
