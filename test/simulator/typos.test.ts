@@ -210,17 +210,26 @@ describe('a correct edit ends without a consent', () => {
     racks.fleet.powerOff('n4');
     await racks.pass(2);
     racks.edit({ holdSeconds: 30 });
-    assert.ok((await secondsUntil(racks, () => isCurrent(racks.state, 'n2'), 900)) <= 660);
+    await racks.pass(1);
+    assert.match(racks.applied().message, /the edit also waits on n2, /);
+    assert.ok((await secondsUntil(racks, () => isCurrent(racks.state, 'n2'))) <= 600);
   });
 
-  it('at once in such a rack, if its neighbors already refuse the old settings', async () => {
+  it('at once in such a rack, if one of its neighbors already refuses the old settings', async () => {
     const racks = await routedRacks([...PAIR, 'n2']);
     racks.fleet.powerOff('n4');
     await racks.pass(2);
     racks.edit({ holdSeconds: 30 });
     await racks.pass(1);
-    for (const neighbor of neighborsOf('b')) cutLinks(racks, `n2 ${neighbor}`);
+    cutLinks(racks, `n2 ${neighborsOf('b')[0]}`);
     assert.ok((await secondsUntil(racks, () => isCurrent(racks.state, 'n2'))) <= 45);
+  });
+
+  it('within a minute in such a rack, if frr-k8s is silent in another rack', async () => {
+    const racks = await routedRacks([...PAIR, 'n2']);
+    racks.external.frr.silent.add('n4');
+    racks.edit({ holdSeconds: 30 });
+    assert.ok((await secondsUntil(racks, () => isCurrent(racks.state, 'n2'))) <= 60);
   });
 
   it('in the other racks beside a dead router, and in its own when that returns', async () => {

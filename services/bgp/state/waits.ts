@@ -10,10 +10,11 @@ type OfRouter =
   | ('lost' | 'failed' | 'partner' | 'back' | 'retried');
 
 /** The name of a zone, an object or an edit follows the word. */
-type OfObject = 'zone' | 'excused' | 'arriving' | 'routers' | 'restoring' | 'altered' | 'move';
+type OfObject =
+  ('zone' | 'excused' | 'arriving' | 'routers' | 'restoring' | 'altered') | ('move' | 'yielding');
 
 type OfConfig =
-  | ('Ready' | 'partner' | 'alone' | 'yielding' | 'denied' | 'had-timers' | 'routes')
+  | ('Ready' | 'partner' | 'alone' | 'denied' | 'had-timers' | 'routes')
   | ('inquiring' | 'answers' | 'ceased' | 'unanswered');
 
 type OfRouting =
