@@ -2,8 +2,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { openLog } from '../../../adapters/nats/connect.ts';
+import { readLatest } from '../../../cli/shared/read.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
 import { openSystem, type System } from '../../../dev/cluster/system.ts';
+import { forever } from '../../adapters/nats-words.ts';
 import { fixture } from '../../fixture.ts';
 import { afterEachTest } from '../../hooks.ts';
 
@@ -16,6 +19,11 @@ describe('Sluice', function () {
     () => system.stop(),
   );
   afterEachTest(() => system.assertServicesRun());
+
+  async function latestFacts() {
+    const log = await openLog({ servers: [system.plane.natsUrl], name: 'test' });
+    return readLatest(log, ['watcher'], forever).finally(() => log.close());
+  }
 
   const failures = {
     'the API server is killed': () => system.plane.apiserver.restart(),
@@ -87,7 +95,13 @@ describe('Sluice', function () {
     });
     await system.plane.apiserver.start();
     await system.services.ready();
-    await system.assertIdle(before);
+    await system.untilIdle();
+    // If the API server took over 30 s to start, the watcher reports that gap in one event.
+    const gaps = (await latestFacts()).filter(
+      ({ event, sequence }) =>
+        event.kind === 'Synced' && event.unwatchedSinceMs && sequence > before.watcher,
+    );
+    await system.assertIdle({ ...before, watcher: before.watcher + gaps.length });
     await moves('f', async () => {});
   });
 });
