@@ -56,19 +56,21 @@ describe('BGP routing', function () {
   const isAtRest = (name: string): boolean =>
     !Object.keys(system.get('frrconfigurations', name)?.metadata.labels ?? {}).some(isTurnLabel);
 
-  /** The reasons of the config's condition, oldest first. */
-  function reasons(): readonly string[] {
+  /** The messages that the config's condition has had with this reason, oldest first. */
+  function messagesOf(wanted: string): readonly string[] {
     const history = system.watched.get('cudnbgpconfigs')?.history ?? [];
     const written: readonly Written[] = history.map(({ object }) => object);
     return written.flatMap(({ status }) =>
       (status?.conditions ?? [])
-        .filter(({ type }) => type === 'FRRConfigurationApplied')
-        .map(({ reason }) => reason),
+        .filter(({ type, reason }) => type === 'FRRConfigurationApplied' && reason === wanted)
+        .map(({ message }) => message),
     );
   }
 
   interface Written {
-    readonly status?: { readonly conditions?: readonly { type: string; reason: string }[] };
+    readonly status?: {
+      readonly conditions?: readonly Record<'type' | 'reason' | 'message', string>[];
+    };
   }
 
   async function edited(bgp: object, isDone: () => boolean): Promise<void> {
@@ -91,8 +93,8 @@ describe('BGP routing', function () {
     assert.deepEqual(objects(), names, 'the same objects');
     assert.equal(most, 1, 'one zone at a time');
     assert.equal(fewestHops, zones.length - 1, 'the router misses one zone at most');
-    assert.ok(reasons().includes('ReplacingSessions'));
-    assert.ok(!reasons().includes('ApplyFailed'), 'nothing was denied');
+    assert.notDeepEqual(messagesOf('ReplacingSessions'), []);
+    assert.deepEqual(messagesOf('ApplyFailed'), []);
     assert.equal(system.phase('cudnbgproutings', 'prod'), 'Ready');
   }
 
