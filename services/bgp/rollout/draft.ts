@@ -39,6 +39,7 @@ export class Draft {
   readonly turns: Map<string, Turn>;
   /** Its selector is written only while that selects exactly `nodes`. */
   spec: string;
+  readonly decidedSpec: string;
   /** Its nodes run other settings than were last decided, although no turn is open. */
   readonly isAltered: boolean;
   readonly #state: State;
@@ -58,6 +59,7 @@ export class Draft {
     this.servedNodes = this.observedNodes.union(drained).union(state.copies.nodesOf(name));
     this.nodes = this.#selectedBy(decided);
     this.turns = turnsOn(decided);
+    this.decidedSpec = decided.spec;
     const { nodeSelector } = parseFrrSpec(decided.spec);
     this.spec = withNodeSelector(this.#runningSpec() ?? decided.spec, nodeSelector);
     if (this.#canBeRestored(decided.spec, times)) this.spec = decided.spec;

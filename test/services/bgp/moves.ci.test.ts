@@ -4,13 +4,13 @@ import { configView } from '../../../analysis/bgp.ts';
 import { Snapshot } from '../../../analysis/snapshot.ts';
 import { HOSTNAME } from '../../../core/annotations.ts';
 import type { PeerReplacement } from '../../../core/events/aws.ts';
-import type { BgpConfig } from '../../../core/events/bgp.ts';
+import type { BgpConfig, Neighbor } from '../../../core/events/bgp.ts';
 import { canonicalJson } from '../../../core/json.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { nodesOf, selectorOf } from '../../../core/routing/node-choice.ts';
 import { ownFrrConfigurations } from '../../../core/routing/ownership.ts';
 import { BgpBench } from './bench.ts';
-import { givenAws, givenRouting, neighbor } from './givens.ts';
+import { givenAws, givenConfig, givenRouting, neighbor, zone } from './givens.ts';
 import { azure, cloudAddresses, inCloud } from './cloud-givens.ts';
 import { theirs } from './networks.ts';
 
@@ -146,7 +146,7 @@ describe('nodes in a cloud that get another ASN', () => {
     assert.equal(cluster.condition('SessionsEstablished'), 'False SessionsDown');
     const { zones = [] } = configView(new Snapshot({ excluded: undefined }, cluster.log)) ?? {};
     assert.deepEqual(
-      zones.map(({ zone, sessions }) => [zone, sessions.length]),
+      zones.map((one) => [one.zone, one.sessions.length]),
       [['edge', 6]],
     );
   });
@@ -198,4 +198,32 @@ describe('a move that aws-sync holds', () => {
           nodes.map((node) => `${node}-10.0.0.9`),
         );
       });
+});
+
+describe('a move to a neighbor that does not answer yet', () => {
+  const [OLD_PEER, NEW_PEER] = ['10.0.1.47', '10.0.1.9'];
+  const KIND = 'FRRConfiguration';
+
+  it('keeps the old neighbor if an earlier write without it arrives late', async () => {
+    const cluster = BgpBench.withNodes('a').config(givenConfig({ zones: [zone('a', OLD_PEER)] }));
+    await cluster.namespace('app1', 'prod').routing(givenRouting()).rest();
+    await cluster.pass(300_000);
+    cluster.silentPeers.add(NEW_PEER);
+    await cluster.config(givenConfig({ zones: [zone('a', NEW_PEER)], generation: 2 })).rest();
+    const [name = ''] = cluster.names(KIND);
+    const both = cluster.object(KIND, name)?.spec ?? '';
+    const late = JSON.parse(both);
+    const [router] = late.bgp.routers;
+    router.neighbors = router.neighbors.filter(({ address }: Neighbor) => address === NEW_PEER);
+    // From here on, each write arrives only after bgp has decided on the one before it.
+    const writes = [canonicalJson(late), both];
+    for (let step = 0; step < 8; step++) {
+      cluster.put(KIND, name, { spec: writes[step] ?? '' });
+      cluster.decide();
+      writes.push(cluster.desired.get(`${KIND}/${name}`)?.spec ?? '');
+    }
+    assert.deepEqual(new Set(writes.slice(1)), new Set([both]));
+    await cluster.rest();
+    assert.ok(cluster.sessions.has(`worker-a-${OLD_PEER}`));
+  });
 });
