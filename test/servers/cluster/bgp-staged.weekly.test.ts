@@ -128,7 +128,8 @@ describe('BGP routing', function () {
     const mistyped = (): number => routers().filter(({ asn }) => asn === MISTYPED_ASN).length;
     await system.create(config(zones, { ...CHANGED, localASN: MISTYPED_ASN }));
     await system.until('a zone has the wrong ASN', () => mistyped() > 0, MAX_ROLLOUT_MS);
-    await system.untilIdle(5_000);
+    const isStopped = (): boolean => messagesOf('RolloutStopped').length > 0;
+    await system.until('the rollout has stopped', isStopped, MAX_ROLLOUT_MS);
     assert.deepEqual([mistyped(), nextHops()], [1, zones.length - 1]);
     await system.create(config(zones, CHANGED));
     await untilAllRoute();
