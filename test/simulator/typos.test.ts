@@ -215,6 +215,14 @@ describe('a correct edit ends without a consent', () => {
     assert.ok((await secondsUntil(racks, () => isCurrent(racks.state, 'n2'))) <= 600);
   });
 
+  it('in such a rack, beside a router in another rack that has long had no link', async () => {
+    const racks = await routedRacks([...PAIR, 'n2']);
+    cutLinks(racks, `n4 ${FIRST}`, `n4 ${SECOND}`);
+    await racks.pass(15);
+    racks.edit({ holdSeconds: 30 });
+    assert.ok((await secondsUntil(racks, () => isCurrent(racks.state, 'n2'))) <= 660);
+  });
+
   it('at once in such a rack, if one of its neighbors already refuses the old settings', async () => {
     const racks = await routedRacks([...PAIR, 'n2']);
     racks.fleet.powerOff('n4');
@@ -223,6 +231,23 @@ describe('a correct edit ends without a consent', () => {
     await racks.pass(1);
     cutLinks(racks, `n2 ${neighborsOf('b')[0]}`);
     assert.ok((await secondsUntil(racks, () => isCurrent(racks.state, 'n2'))) <= 45);
+  });
+
+  it('within a minute in such a rack, if it replaces a Secret that is gone', async () => {
+    const racks = await routedRacks([...PAIR, 'n2']);
+    try {
+      for (const name of ['gone', 'next']) passwords.set(name, 'third');
+      racks.edit({ secret: 'gone' });
+      await racks.pass(8);
+      racks.fleet.powerOff('n4');
+      passwords.delete('gone');
+      racks.external.stir();
+      await racks.pass(3);
+      racks.edit({ secret: 'next' });
+      assert.ok((await secondsUntil(racks, () => isCurrent(racks.state, 'n2'))) <= 60);
+    } finally {
+      for (const name of ['gone', 'next']) passwords.delete(name);
+    }
   });
 
   it('within a minute in such a rack, if frr-k8s is silent in another rack', async () => {
