@@ -16,9 +16,13 @@ import { areIncompatible } from '../../../core/routing/frr-merge.ts';
 import { type DesiredContent, frrLabels } from '../state/object.ts';
 import type { PendingTimes } from '../state/condition.ts';
 import type { State } from '../state/state.ts';
+import type { Wait } from '../state/waits.ts';
 
 /** The watcher shows the repair of an object within this time. */
 const MAX_RESTORE_MS: number = 5_000;
+
+/** A write that was on its way has arrived within this time. */
+const MAX_WRITE_DELAY_MS: number = 60_000;
 
 export const haveSameMembers = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean =>
   a.size === b.size && a.isSubsetOf(b);
@@ -39,10 +43,11 @@ export class Draft {
   readonly turns: Map<string, Turn>;
   /** Its selector is written only while that selects exactly `nodes`. */
   spec: string;
-  readonly decidedSpec: string;
   /** Its nodes run other settings than were last decided, although no turn is open. */
   readonly isAltered: boolean;
   readonly #state: State;
+  readonly #times: PendingTimes;
+  readonly #decidedPeers: ReadonlySet<string>;
 
   constructor(
     { state, times }: { readonly state: State; readonly times: PendingTimes },
@@ -51,6 +56,8 @@ export class Draft {
     decided: Pick<ManagedObject, 'labels' | 'spec'>,
   ) {
     this.#state = state;
+    this.#times = times;
+    this.#decidedPeers = peersOf(decided.spec);
     this.name = name;
     this.observed = observed;
     this.observedNodes = this.#selectedBy(observed);
@@ -59,10 +66,10 @@ export class Draft {
     this.servedNodes = this.observedNodes.union(drained).union(state.copies.nodesOf(name));
     this.nodes = this.#selectedBy(decided);
     this.turns = turnsOn(decided);
-    this.decidedSpec = decided.spec;
     const { nodeSelector } = parseFrrSpec(decided.spec);
     this.spec = withNodeSelector(this.#runningSpec() ?? decided.spec, nodeSelector);
-    if (this.#canBeRestored(decided.spec, times)) this.spec = decided.spec;
+    const isBehind = this.#lacksRetakenPeers(decided.spec);
+    if (this.#canBeRestored(decided.spec, times) || isBehind) this.spec = decided.spec;
     this.isAltered = this.turns.size === 0 && areIncompatible(this.spec, decided.spec);
   }
 
@@ -80,6 +87,25 @@ export class Draft {
     return (
       !this.#state.copies.has(this.name) || !times.isOver(`restoring/${this.name}`, MAX_RESTORE_MS)
     );
+  }
+
+  /** After all steps, this notes whether they have kept a neighbor whose removal was decided. */
+  noteRetakenPeers(): void {
+    if (this.observed === undefined) return;
+    const retaken = this.peers.difference(this.#decidedPeers);
+    if (!retaken.isDisjointFrom(peersOf(this.observed.spec))) this.#times.note(this.#retakenWait);
+  }
+
+  get #retakenWait(): Wait {
+    return `retaken/${this.name}`;
+  }
+
+  /** That removal may still arrive. If bgp followed it, each of two writes would cause the next. */
+  #lacksRetakenPeers(decided: string): boolean {
+    const wait = this.#retakenWait;
+    if (!this.#times.has(wait)) return false;
+    if (this.#times.isOver(wait, MAX_WRITE_DELAY_MS)) this.#times.forget(wait);
+    return this.peers.isSubsetOf(this.#decidedPeers) && !areIncompatible(this.spec, decided);
   }
 
   /** The cluster shows its nodes and its turns. */

@@ -11,7 +11,8 @@ type OfRouter =
 
 /** The name of a zone, an object or an edit follows the word. */
 type OfObject =
-  ('zone' | 'excused' | 'arriving' | 'routers' | 'restoring' | 'altered') | ('move' | 'yielding');
+  | ('zone' | 'excused' | 'arriving' | 'routers' | 'restoring' | 'altered')
+  | ('move' | 'yielding' | 'retaken');
 
 type OfConfig =
   | ('Ready' | 'partner' | 'alone' | 'denied' | 'had-timers' | 'routes')

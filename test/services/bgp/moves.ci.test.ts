@@ -4,7 +4,7 @@ import { configView } from '../../../analysis/bgp.ts';
 import { Snapshot } from '../../../analysis/snapshot.ts';
 import { HOSTNAME } from '../../../core/annotations.ts';
 import type { PeerReplacement } from '../../../core/events/aws.ts';
-import type { BgpConfig, Neighbor } from '../../../core/events/bgp.ts';
+import type { BgpConfig } from '../../../core/events/bgp.ts';
 import { canonicalJson } from '../../../core/json.ts';
 import { parseFrrSpec } from '../../../core/routing/frr-spec.ts';
 import { nodesOf, selectorOf } from '../../../core/routing/node-choice.ts';
@@ -200,30 +200,37 @@ describe('a move that aws-sync holds', () => {
       });
 });
 
-describe('a move to a neighbor that does not answer yet', () => {
-  const [OLD_PEER, NEW_PEER] = ['10.0.1.47', '10.0.1.9'];
+describe('the quick undo of a new neighbor, with both writes on their way', () => {
   const KIND = 'FRRConfiguration';
 
-  it('keeps the old neighbor if an earlier write without it arrives late', async () => {
-    const cluster = BgpBench.withNodes('a').config(givenConfig({ zones: [zone('a', OLD_PEER)] }));
-    await cluster.namespace('app1', 'prod').routing(givenRouting()).rest();
-    await cluster.pass(300_000);
-    cluster.silentPeers.add(NEW_PEER);
-    await cluster.config(givenConfig({ zones: [zone('a', NEW_PEER)], generation: 2 })).rest();
-    const [name = ''] = cluster.names(KIND);
-    const both = cluster.object(KIND, name)?.spec ?? '';
-    const late = JSON.parse(both);
-    const [router] = late.bgp.routers;
-    router.neighbors = router.neighbors.filter(({ address }: Neighbor) => address === NEW_PEER);
-    // From here on, each write arrives only after bgp has decided on the one before it.
-    const writes = [canonicalJson(late), both];
-    for (let step = 0; step < 8; step++) {
-      cluster.put(KIND, name, { spec: writes[step] ?? '' });
-      cluster.decide();
-      writes.push(cluster.desired.get(`${KIND}/${name}`)?.spec ?? '');
-    }
-    assert.deepEqual(new Set(writes.slice(1)), new Set([both]));
-    await cluster.rest();
-    assert.ok(cluster.sessions.has(`worker-a-${OLD_PEER}`));
-  });
+  for (const [what, more] of Object.entries({ alone: {}, 'with a timer': { connectTime: '7s' } }))
+    it(`comes to rest ${what}`, async () => {
+      const config = givenConfig({ zones: [zone('a', '10.0.1.47')] });
+      const cluster = BgpBench.withNodes('a').addNode('worker-d', 'a').config(config);
+      await cluster.namespace('app1', 'prod').routing(givenRouting()).rest();
+      await cluster.pass(300_000);
+      cluster.silentPeers.add('10.0.1.9');
+      const [name = ''] = cluster.names(KIND);
+      const writes: string[] = [];
+      const decide = (): void => {
+        cluster.decide();
+        writes.push(cluster.desired.get(`${KIND}/${name}`)?.spec ?? '');
+      };
+      cluster.config({ ...configOf(cluster), zones: [zone('a', '10.0.1.9')], generation: 2 });
+      decide();
+      cluster.config({ ...configOf(cluster), zones: config.zones, ...more, generation: 3 });
+      decide();
+      // Each write arrives only after bgp has decided on the one before it.
+      for (let step = 0; step < 8; step++) {
+        cluster.put(KIND, name, { spec: writes[step] ?? '' });
+        decide();
+      }
+      assert.equal(new Set(writes.slice(2)).size, 1);
+      await cluster.pass(600_000);
+      assert.deepEqual([...cluster.sessions.keys()].toSorted(), [
+        'worker-a-10.0.1.47',
+        'worker-d-10.0.1.47',
+      ]);
+      assert.equal(cluster.condition(APPLIED), 'True Applied');
+    });
 });
