@@ -110,6 +110,10 @@ export function givenPath(tool: ToolSource, env: NodeJS.ProcessEnv): string | un
   return folders.map((folder) => join(folder, tool.name)).find(isExecutable);
 }
 
+/** The variables that make another checkout use these tools. */
+export const variablesFor = (tools: Tools): Record<string, string> =>
+  Object.fromEntries([...tools].map(([name, path]) => [variableOf(sourceOf(name)), path]));
+
 const variableOf = (tool: ToolSource): string =>
   `TEST_ASSET_${tool.name.toUpperCase().replaceAll('-', '_')}`;
 

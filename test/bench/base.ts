@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { repository } from '../../dev/controlplane/go-module.ts';
 import { run } from '../../dev/controlplane/helm.ts';
 import { temporaryFolder } from '../../dev/controlplane/leftovers.ts';
+import { findTools, serverTools, variablesFor } from '../../dev/controlplane/tools.ts';
 import { unpackRelease } from '../released.ts';
 import { compare } from './comparison.ts';
 import type { Part, Row } from './row.ts';
@@ -32,7 +33,9 @@ async function measureIn(cwd: string, name: string, results: string): Promise<re
   console.error(`${name}: measuring the ${cwd === repository ? 'checkout' : 'base'}`);
   const file = join(cwd, results);
   rmSync(file, { force: true });
-  const env = { PART: name, AGAIN: '1', BASE: '', PAIRS: '' };
+  // An older commit would build the servers that it pins, and they would be compared too.
+  const servers = variablesFor(await findTools(serverTools));
+  const env = { ...servers, PART: name, AGAIN: '1', BASE: '', PAIRS: '' };
   const args = [...process.execArgv, 'test/bench/run.ts'];
   const { err } = await run(process.execPath, args, { cwd, env });
   assert.ok(existsSync(file), `${name} gave no figures in ${cwd}:\n${err}`);
