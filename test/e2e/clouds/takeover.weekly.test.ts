@@ -76,10 +76,10 @@ function beside(site: CloudSite<unknown>, nodes: number, leave: () => object): v
     const args = [`${site.programs}/bin/sluice.mjs`, 'status'];
     const { out, err } = await run(process.execPath, args, { env });
     assert.match(out + err, /Deployment openshift-bgp-cloud-connector\/connector/);
-    assert.deepEqual(
-      [site.cloud.writes(), system.get('bgpcloudconfigurations', 'cluster').status],
-      [0, undefined],
-    );
+    // Sluice's CRD gives each object this status, and the other one gives it none.
+    const unwritten = { observedGeneration: 0 };
+    const { status = unwritten } = system.get('bgpcloudconfigurations', 'cluster');
+    assert.deepEqual([site.cloud.writes(), status], [0, unwritten]);
     assert.deepEqual(system.get('frrconfigurations', 'bgp-cc-1').metadata.labels, theirs);
   });
 
