@@ -223,7 +223,7 @@ describe('a correct edit ends without a consent', () => {
     assert.ok((await secondsUntil(racks, () => isCurrent(racks.state, 'n2'))) <= 660);
   });
 
-  it('at once in such a rack, if one of its neighbors already refuses the old settings', async () => {
+  it('at once in such a rack, if a neighbor already refuses the old settings', async () => {
     const racks = await routedRacks([...PAIR, 'n2']);
     racks.fleet.powerOff('n4');
     await racks.pass(2);

@@ -97,11 +97,12 @@ describe('Sluice', function () {
     await system.services.ready();
     await system.untilIdle();
     // If the API server took over 30 s to start, the watcher reports that gap in one event.
+    const { watcher = 0 } = before;
     const gaps = (await latestFacts()).filter(
       ({ event, sequence }) =>
-        event.kind === 'Synced' && event.unwatchedSinceMs && sequence > before.watcher,
+        event.kind === 'Synced' && event.unwatchedSinceMs && sequence > watcher,
     );
-    await system.assertIdle({ ...before, watcher: before.watcher + gaps.length });
+    await system.assertIdle({ ...before, watcher: watcher + gaps.length });
     await moves('f', async () => {});
   });
 });
