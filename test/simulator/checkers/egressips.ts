@@ -78,6 +78,11 @@ function wasGood(state: Simulation, { object }: Change, { egressIP, node }: Item
   const nodes = pastOf(history, NODES, node, sinceMs).flatMap((was) =>
     was.object === undefined ? [] : [readNode(was.object, state.shape.cloud)],
   );
+  // Another client has taken it from the node on which an invalid selector keeps it.
+  const wasKept = (wants: (typeof specs)[number]): boolean =>
+    isFrozen(wants, egressIP) &&
+    wants.items.some((item) => item.egressIP === egressIP && item.node === node);
+  if (specs.some(wasKept)) return true;
   return specs.some((wants) => nodes.some((host) => mayHost(host, wants, egressIP)));
 }
 
