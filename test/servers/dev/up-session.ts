@@ -17,6 +17,11 @@ const RUN = 'RUN=echo "$KUBECONFIG"; echo "$NATS_URL"; cat';
 /** Begins a script that stops at its first failure, and has the `sluice` of the checkout. */
 export const SHELL = `set -e; sluice() { '${process.execPath}' '${sluiceProgram}' "$@"; }`;
 
+/** In assist, a drain moves the sample's address of the shop only with this line. */
+export const ADD_AVOID_LINE =
+  'kubectl patch egressip shop --type=merge -p \'{"spec":{"egressNodeSelector":' +
+  '{"matchExpressions":[{"key":"sluice.dev/avoid","operator":"DoesNotExist"}]}}}\'';
+
 export class UpSession {
   /** What `make up` has printed to stderr so far. */
   errors = '';
