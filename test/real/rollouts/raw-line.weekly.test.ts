@@ -1,5 +1,7 @@
 /** With a syntax error in anyone's raw configuration, FRR keeps its sessions and loads nothing. */
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { MAX_RELOAD_RESULT_MS } from '../../../core/rollout.ts';
 import { namespace, routing } from '../../../dev/cluster/bgp-objects.ts';
 import { eventually } from '../../../dev/controlplane/wait.ts';
 import { localAsn } from '../../../dev/labs/bgp/rig.ts';
@@ -25,6 +27,8 @@ async function untilRouted(site: RoutedSite): Promise<void> {
 describeOneGroup('a mistyped raw line', (site) => {
   it('gives neither a Ready routing nor a finished rollout', async () => {
     const { system } = site();
+    // An earlier failure could be that of the first settings, and the edit would only be held.
+    await sleep(MAX_RELOAD_RESULT_MS);
     await addFailingLine(site(), MISTYPED_LINE);
     await addRouting(site());
     await site().edit({ remoteASN: 64_521 });
