@@ -1,4 +1,5 @@
 /** One seed from its beginning to its end. */
+import { EGRESSIPS, NODES } from '../../core/kinds.ts';
 import type { Checker } from './checker.ts';
 import { checkersOf } from './checkers/all.ts';
 import { recordsLostEvent } from './checkers/log.ts';
@@ -8,6 +9,7 @@ import { servicesOf } from './services.ts';
 import { BEGINNING_MS, type Failure, Simulation, type Wrote } from './simulation.ts';
 import { judgeSites } from './sites/judge.ts';
 import { HOLD_MS } from './tenants.ts';
+import { readEgressIP, type SeenEgressIP } from './truth.ts';
 import { judgeTwins } from './twins/judge.ts';
 import { faultsOf } from './twins/scenario.ts';
 import { playTwins } from './twins/twins.ts';
@@ -81,8 +83,17 @@ async function converge(state: Simulation): Promise<void> {
   if (state.failure !== undefined) return;
   for (const name of servicesOf(state.shape)) state.processes.kill(name);
   state.note('STEP', 'all components are started again');
-  await silence(state, 'finally-restart-writes-nothing', 60_000);
+  if (needsReminder(state)) await state.run(60_000);
+  else await silence(state, 'finally-restart-writes-nothing', 60_000);
   if (state.failure === undefined) state.judge('finally');
+}
+
+/** An invalid selector keeps an address on a deleted node, and in assist a restart reminds. */
+function needsReminder({ server, shape }: Simulation): boolean {
+  const nodes = new Set(server.list(NODES).map(({ metadata }) => metadata.name));
+  const isStuck = ({ hasInvalidSelector, items }: SeenEgressIP): boolean =>
+    hasInvalidSelector && items.some(({ node }) => !nodes.has(node));
+  return shape.beside === 'assist' && server.list(EGRESSIPS).map(readEgressIP).some(isStuck);
 }
 
 /** Runs until the cluster is as it should be, and nothing has been written for some time. */
