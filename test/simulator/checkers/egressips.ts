@@ -13,6 +13,7 @@ import {
   readClaim,
   readEgressIP,
   readNode,
+  type SeenEgressIP,
 } from '../truth.ts';
 
 export const addressOnce = (): Checker => ({
@@ -79,10 +80,11 @@ function wasGood(state: Simulation, { object }: Change, { egressIP, node }: Item
     was.object === undefined ? [] : [readNode(was.object, state.shape.cloud)],
   );
   // Another client has taken it from the node on which an invalid selector keeps it.
-  const wasKept = (wants: (typeof specs)[number]): boolean =>
+  const wasKept = (wants: SeenEgressIP): boolean =>
     isFrozen(wants, egressIP) &&
     wants.items.some((item) => item.egressIP === egressIP && item.node === node);
-  if (specs.some(wasKept)) return true;
+  const earlier = specs.slice(0, -1);
+  if (nodes.length > 0 && earlier.some(wasKept)) return true;
   return specs.some((wants) => nodes.some((host) => mayHost(host, wants, egressIP)));
 }
 
