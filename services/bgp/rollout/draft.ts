@@ -104,7 +104,10 @@ export class Draft {
   #lacksRetakenPeers(decided: string): boolean {
     const wait = this.#retakenWait;
     if (!this.#times.has(wait)) return false;
-    if (this.#times.isOver(wait, MAX_WRITE_DELAY_MS)) this.#times.forget(wait);
+    if (this.#times.isOver(wait, MAX_WRITE_DELAY_MS)) {
+      this.#times.forget(wait);
+      return false;
+    }
     return this.peers.isSubsetOf(this.#decidedPeers) && !areIncompatible(this.spec, decided);
   }
 
