@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { delimiter, dirname } from 'node:path';
 import { createInterface } from 'node:readline';
+import { AVOID_LINE } from '../../../core/avoid.ts';
 import { repository } from '../../../dev/controlplane/go-module.ts';
 import { type Ran, run } from '../../../dev/controlplane/helm.ts';
 import { freePort } from '../../../dev/controlplane/port.ts';
@@ -17,10 +18,12 @@ const RUN = 'RUN=echo "$KUBECONFIG"; echo "$NATS_URL"; cat';
 /** Begins a script that stops at its first failure, and has the `sluice` of the checkout. */
 export const SHELL = `set -e; sluice() { '${process.execPath}' '${sluiceProgram}' "$@"; }`;
 
+const withLine = JSON.stringify({
+  spec: { egressNodeSelector: { matchExpressions: [AVOID_LINE] } },
+});
+
 /** In assist, a drain moves the sample's address of the shop only with this line. */
-export const ADD_AVOID_LINE =
-  'kubectl patch egressip shop --type=merge -p \'{"spec":{"egressNodeSelector":' +
-  '{"matchExpressions":[{"key":"sluice.dev/avoid","operator":"DoesNotExist"}]}}}\'';
+export const ADD_AVOID_LINE = `kubectl patch egressip shop --type=merge -p '${withLine}'`;
 
 export class UpSession {
   /** What `make up` has printed to stderr so far. */
